@@ -7,34 +7,34 @@ Each step takes the root context, and may read the facts of earlier steps. A ste
 the facts that it sets.
 */}}
 {{- define "rabbitmq-workers.facts" -}}
-{{- if not (hasKey . "facts") -}}
-{{- include "rabbitmq-workers.facts.values" . -}}
-{{- include "rabbitmq-workers.facts.names" . -}}
-{{- include "rabbitmq-workers.facts.ownership" . -}}
+  {{- if not (hasKey . "facts") -}}
+    {{- include "rabbitmq-workers.facts.values" . -}}
+    {{- include "rabbitmq-workers.facts.names" . -}}
+    {{- include "rabbitmq-workers.facts.ownership" . -}}
 
-{{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
-{{- include "rabbitmq-workers.facts.replicas" . -}}
-{{- include "rabbitmq-workers.facts.version" . -}}
-{{- include "rabbitmq-workers.facts.ports" . -}}
-{{- include "rabbitmq-workers.facts.clientService" . -}}
-{{- include "rabbitmq-workers.facts.tls" . -}}
+    {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
+    {{- include "rabbitmq-workers.facts.replicas" . -}}
+    {{- include "rabbitmq-workers.facts.version" . -}}
+    {{- include "rabbitmq-workers.facts.ports" . -}}
+    {{- include "rabbitmq-workers.facts.clientService" . -}}
+    {{- include "rabbitmq-workers.facts.tls" . -}}
 
-{{- include "rabbitmq-workers.facts.workers" . -}}
-{{- include "rabbitmq-workers.facts.workerGroups" . -}}
-{{- include "rabbitmq-workers.facts.ownImages" . -}}
-{{- include "rabbitmq-workers.adaptToOpenShift" . -}}
-{{- include "rabbitmq-workers.facts.resources" . -}}
-{{- include "rabbitmq-workers.facts.logins" . -}}
-{{- include "rabbitmq-workers.facts.externalPorts" . -}}
+    {{- include "rabbitmq-workers.facts.workers" . -}}
+    {{- include "rabbitmq-workers.facts.workerGroups" . -}}
+    {{- include "rabbitmq-workers.facts.ownImages" . -}}
+    {{- include "rabbitmq-workers.adaptToOpenShift" . -}}
+    {{- include "rabbitmq-workers.facts.resources" . -}}
+    {{- include "rabbitmq-workers.facts.logins" . -}}
+    {{- include "rabbitmq-workers.facts.externalPorts" . -}}
 
-{{- if .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.topology" . -}}
-{{- include "rabbitmq-workers.facts.adminPods" . -}}
-{{- end -}}
+    {{- if .facts.hasReconciler -}}
+      {{- include "rabbitmq-workers.facts.topology" . -}}
+      {{- include "rabbitmq-workers.facts.adminPods" . -}}
+    {{- end -}}
 
-{{- include "rabbitmq-workers.facts.brokerFiles" . -}}
-{{- include "rabbitmq-workers.facts.revision" . -}}
-{{- end -}}
+    {{- include "rabbitmq-workers.facts.brokerFiles" . -}}
+    {{- include "rabbitmq-workers.facts.revision" . -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -43,14 +43,20 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
   or an argument that the queue would inherit from `queueDefaults`.
 */}}
 {{- define "rabbitmq-workers.facts.values" -}}
-{{- $_ := set . "facts" (dict "queuesWithNulls" (deepCopy .Values.queues)) -}}
-{{- /*
-Workers keep their nulls for now: worker.mergeValues uses them to cancel inherited values.
-*/ -}}
-{{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
-{{- range $name, $worker := .Values.workers }}{{ if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end }}{{ end -}}
-{{- with include "rabbitmq-workers.checks.templates" . }}{{ fail (print "invalid values:" .) }}{{ end -}}
-{{- include "rabbitmq-workers.evaluateNames" . -}}
+  {{- $_ := set . "facts" (dict "queuesWithNulls" (deepCopy .Values.queues)) -}}
+  {{- /*
+  Workers keep their nulls for now: worker.mergeValues uses them to cancel inherited values.
+  */ -}}
+  {{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
+  {{- range $name, $worker := .Values.workers -}}
+    {{- if not $worker -}}
+      {{- $_ := unset $.Values.workers $name -}}
+    {{- end -}}
+  {{- end -}}
+  {{- with include "rabbitmq-workers.checks.templates" . | include "rabbitmq-workers.unwrap" -}}
+    {{- fail (print "invalid values:" .) -}}
+  {{- end -}}
+  {{- include "rabbitmq-workers.evaluateNames" . -}}
 {{- end -}}
 
 {{/*
@@ -60,17 +66,17 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 - labels, labelsText: the other labels of every object, as a map and as YAML.
 */}}
 {{- define "rabbitmq-workers.facts.names" -}}
-{{- $_ := set .facts "fullname" (include "rabbitmq-workers.fullname" .) -}}
-{{- $_ := set .facts "broker" (printf "%s-broker" .facts.fullname) -}}
-{{- $_ := set .facts "releaseLabels" (toYaml (dict
-      "app.kubernetes.io/name" (include "rabbitmq-workers.name" .)
-      "app.kubernetes.io/instance" .Release.Name)) -}}
-{{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
-      "app.kubernetes.io/part-of" .Chart.Name
-      "app.kubernetes.io/version" .Chart.AppVersion
-      "app.kubernetes.io/managed-by" .Release.Service
-      "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
-{{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
+  {{- $_ := set .facts "fullname" (include "rabbitmq-workers.fullname" .) -}}
+  {{- $_ := set .facts "broker" (printf "%s-broker" .facts.fullname) -}}
+  {{- $_ := set .facts "releaseLabels" (toYaml (dict
+        "app.kubernetes.io/name" (include "rabbitmq-workers.name" .)
+        "app.kubernetes.io/instance" .Release.Name)) -}}
+  {{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
+        "app.kubernetes.io/part-of" .Chart.Name
+        "app.kubernetes.io/version" .Chart.AppVersion
+        "app.kubernetes.io/managed-by" .Release.Service
+        "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
+  {{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
 {{- end -}}
 
 {{/*
@@ -82,12 +88,12 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 - testQueue: the queue that `helm test` uses.
 */}}
 {{- define "rabbitmq-workers.facts.ownership" -}}
-{{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
-{{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
-{{- $_ := set .facts "isShared" $isShared -}}
-{{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
-{{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
-{{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
+  {{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
+  {{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
+  {{- $_ := set .facts "isShared" $isShared -}}
+  {{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
+  {{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
+  {{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
 {{- end -}}
 
 {{/*
@@ -96,9 +102,9 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
   if it is being deleted, or if Helm can't reach the cluster.
 */}}
 {{- define "rabbitmq-workers.facts.liveStatefulSet" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
-{{- $_ := set .facts "terminating" (hasKey ($live.metadata | default dict) "deletionTimestamp") -}}
-{{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $live) -}}
+  {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
+  {{- $_ := set .facts "terminating" (hasKey ($live.metadata | default dict) "deletionTimestamp") -}}
+  {{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $live) -}}
 {{- end -}}
 
 {{/*
@@ -108,23 +114,23 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 - keptReplicas: a warning for the user, if broker.replicas is unset and several brokers are kept.
 */}}
 {{- define "rabbitmq-workers.facts.replicas" -}}
-{{- $broker := .Values.broker -}}
-{{- $_ := set .facts "replicas" (int $broker.replicas) -}}
-{{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
-{{- if not .facts.hasReplicas -}}
-{{- /* The ConfigMap remembers the number even if the StatefulSet was scaled to 0 or deleted. */ -}}
-{{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
-{{- $_ := set .facts "replicas" (max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) $recorded | int) -}}
-{{- if and $broker.enabled (gt .facts.replicas 1) -}}
-{{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" .facts.replicas) -}}
-{{- end -}}
-{{- end -}}
+  {{- $broker := .Values.broker -}}
+  {{- $_ := set .facts "replicas" (int $broker.replicas) -}}
+  {{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
+  {{- if not .facts.hasReplicas -}}
+    {{- /* The ConfigMap remembers the number even if the StatefulSet was scaled to 0 or deleted. */ -}}
+    {{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
+    {{- $_ := set .facts "replicas" (max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) $recorded | int) -}}
+    {{- if and $broker.enabled (gt .facts.replicas 1) -}}
+      {{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" .facts.replicas) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* version: the RabbitMQ version to install; empty if unknown. */}}
 {{- define "rabbitmq-workers.facts.version" -}}
-{{- $tag := .Values.broker.image.tag | default .Chart.AppVersion -}}
-{{- $_ := set .facts "version" (.Values.broker.upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" $tag)) -}}
+  {{- $tag := .Values.broker.image.tag | default .Chart.AppVersion -}}
+  {{- $_ := set .facts "version" (.Values.broker.upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" $tag)) -}}
 {{- end -}}
 
 {{/*
@@ -135,16 +141,16 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 - management: the scheme, port name, port number and path of the management API.
 */}}
 {{- define "rabbitmq-workers.facts.ports" -}}
-{{- $broker := .Values.broker -}}
-{{- $_ := set .facts "ports" (include "rabbitmq-workers.broker.ports" . | fromYamlArray) -}}
-{{- $_ := set .facts "uiPort" (index .facts.ports 1) -}}
-{{- if $broker.tls.enabled -}}
-{{- $_ := set .facts "listener" (dict "scheme" "amqps" "port" 5671) -}}
-{{- $_ := set .facts "management" (dict "scheme" "https" "port" "management-tls" "number" 15671 "path" $broker.managementPath) -}}
-{{- else -}}
-{{- $_ := set .facts "listener" (dict "scheme" "amqp" "port" 5672) -}}
-{{- $_ := set .facts "management" (dict "scheme" "http" "port" "management" "number" 15672 "path" $broker.managementPath) -}}
-{{- end -}}
+  {{- $broker := .Values.broker -}}
+  {{- $_ := set .facts "ports" (include "rabbitmq-workers.broker.ports" . | fromYamlArray) -}}
+  {{- $_ := set .facts "uiPort" (index .facts.ports 1) -}}
+  {{- if $broker.tls.enabled -}}
+    {{- $_ := set .facts "listener" (dict "scheme" "amqps" "port" 5671) -}}
+    {{- $_ := set .facts "management" (dict "scheme" "https" "port" "management-tls" "number" 15671 "path" $broker.managementPath) -}}
+  {{- else -}}
+    {{- $_ := set .facts "listener" (dict "scheme" "amqp" "port" 5672) -}}
+    {{- $_ := set .facts "management" (dict "scheme" "http" "port" "management" "number" 15672 "path" $broker.managementPath) -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -152,12 +158,16 @@ clientService: the name and ports of the Service that broker.service configures.
 pods need every port, so if broker.service.ports is set, the chosen ports get a second Service.
 */}}
 {{- define "rabbitmq-workers.facts.clientService" -}}
-{{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
-{{- if .Values.broker.service.ports -}}
-{{- $chosen := list -}}
-{{- range .facts.ports }}{{ if has .name $.Values.broker.service.ports }}{{ $chosen = append $chosen . }}{{ end }}{{ end -}}
-{{- $_ := set .facts "clientService" (dict "name" (printf "%s-external" .facts.broker) "ports" $chosen) -}}
-{{- end -}}
+  {{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
+  {{- if .Values.broker.service.ports -}}
+    {{- $chosen := list -}}
+    {{- range .facts.ports -}}
+      {{- if has .name $.Values.broker.service.ports -}}
+        {{- $chosen = append $chosen . -}}
+      {{- end -}}
+    {{- end -}}
+    {{- $_ := set .facts "clientService" (dict "name" (printf "%s-external" .facts.broker) "ports" $chosen) -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -167,20 +177,22 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 - clientTls: the workers' TLS variables and files, see workers/_login.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.tls" -}}
-{{- $broker := .Values.broker -}}
-{{- $tls := dict
-      "server" (printf "%s-tls" .facts.broker)
-      "client" (printf "%s-client-tls" .facts.broker)
-      "keys" (dict "certificate" "tls.crt" "key" "tls.key" "ca" "ca.crt") -}}
-{{- if eq $broker.tls.source "existingSecret" -}}
-{{- $tls = dict "server" $broker.tls.existingSecret "client" $broker.tls.existingClientSecret "keys" $broker.tls.secretKeys -}}
-{{- end -}}
-{{- $_ := set .facts "tls" $tls -}}
-{{- if and $broker.enabled $broker.tls.enabled -}}
-{{- $_ := set $tls "serverName" $broker.tls.serverName -}}
-{{- if eq $broker.tls.source "generated" }}{{ $_ := set .facts "ca" (include "rabbitmq-workers.broker.ca" . | fromJson) }}{{ end -}}
-{{- end -}}
-{{- $_ := set .facts "clientTls" (include "rabbitmq-workers.clientTls" . | fromYaml) -}}
+  {{- $broker := .Values.broker -}}
+  {{- $tls := dict
+        "server" (printf "%s-tls" .facts.broker)
+        "client" (printf "%s-client-tls" .facts.broker)
+        "keys" (dict "certificate" "tls.crt" "key" "tls.key" "ca" "ca.crt") -}}
+  {{- if eq $broker.tls.source "existingSecret" -}}
+    {{- $tls = dict "server" $broker.tls.existingSecret "client" $broker.tls.existingClientSecret "keys" $broker.tls.secretKeys -}}
+  {{- end -}}
+  {{- $_ := set .facts "tls" $tls -}}
+  {{- if and $broker.enabled $broker.tls.enabled -}}
+    {{- $_ := set $tls "serverName" $broker.tls.serverName -}}
+    {{- if eq $broker.tls.source "generated" -}}
+      {{- $_ := set .facts "ca" (include "rabbitmq-workers.broker.ca" . | fromJson) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := set .facts "clientTls" (include "rabbitmq-workers.clientTls" . | fromYaml) -}}
 {{- end -}}
 
 {{/*
@@ -192,24 +204,24 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
   queue, checks.workerQueues reports it.
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
-{{- $all := list
-      (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
-      (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
-{{- range $name, $own := .Values.workers -}}
-{{- $all = append $all (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
-{{- end -}}
-{{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
-{{- $code := dict "root" . "suffix" "worker-code" "content" (toJson .facts.codeFiles) -}}
-{{- $_ := set .facts "codeConfigMap" (include "rabbitmq-workers.hashedName" $code) -}}
-{{- $_ := set .facts "workers" list -}}
-{{- range $all -}}
-{{- include "rabbitmq-workers.worker.mergeValues" . -}}
-{{- if .componentValues.enabled -}}
-{{- include "rabbitmq-workers.worker.describe" . -}}
-{{- $_ := set $.facts "workers" (append $.facts.workers .) -}}
-{{- end -}}
-{{- end -}}
-{{- $_ := set .facts "queueVhosts" (include "rabbitmq-workers.workers.assignVhosts" . | fromJson) -}}
+  {{- $all := list
+        (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
+        (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
+  {{- range $name, $own := .Values.workers -}}
+    {{- $all = append $all (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
+  {{- end -}}
+  {{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
+  {{- $code := dict "root" . "suffix" "worker-code" "content" (toJson .facts.codeFiles) -}}
+  {{- $_ := set .facts "codeConfigMap" (include "rabbitmq-workers.hashedName" $code) -}}
+  {{- $_ := set .facts "workers" list -}}
+  {{- range $all -}}
+    {{- include "rabbitmq-workers.worker.mergeValues" . -}}
+    {{- if .componentValues.enabled -}}
+      {{- include "rabbitmq-workers.worker.describe" . -}}
+      {{- $_ := set $.facts "workers" (append $.facts.workers .) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := set .facts "queueVhosts" (include "rabbitmq-workers.workers.assignVhosts" . | fromJson) -}}
 {{- end -}}
 
 {{/*
@@ -223,35 +235,47 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
   the login of externalBroker.management.
 */}}
 {{- define "rabbitmq-workers.facts.workerGroups" -}}
-{{- $_ := merge .facts (dict
-      "frameworkWorkers" list "consumers" dict "scrapedWorkers" list "installer" dict "scaler" false) -}}
-{{- range $worker := .facts.workers -}}
-{{- if .hasFramework }}{{ $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) }}{{ end -}}
-{{- if and .hasFramework (eq .role "consumer") -}}
-{{- range .queues }}{{ $_ := set $.facts.consumers . (append (get $.facts.consumers . | default list) $worker) }}{{ end -}}
-{{- end -}}
-{{- if .metricsPort }}{{ $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) }}{{ end -}}
-{{- if .installs }}{{ $_ := set $.facts.installer "component" .component }}{{ end -}}
-{{- if not .hasImage }}{{ $_ := set $.facts.installer "hasArchive" true }}{{ end -}}
-{{- if and (eq .componentValues.autoscaling.type "keda") (not .componentValues.autoscaling.keda.authentication) -}}
-{{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
-{{- end -}}
-{{- end -}}
-{{- if .facts.installer.hasArchive -}}
-{{- $files := .Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
-{{- $_ := set .facts.installer "checksum" (toJson $files | sha256sum) -}}
-{{- end -}}
+  {{- $_ := merge .facts (dict
+        "frameworkWorkers" list "consumers" dict "scrapedWorkers" list "installer" dict "scaler" false) -}}
+  {{- range $worker := .facts.workers -}}
+    {{- if .hasFramework -}}
+      {{- $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) -}}
+    {{- end -}}
+    {{- if and .hasFramework (eq .role "consumer") -}}
+      {{- range .queues -}}
+        {{- $_ := set $.facts.consumers . (append (get $.facts.consumers . | default list) $worker) -}}
+      {{- end -}}
+    {{- end -}}
+    {{- if .metricsPort -}}
+      {{- $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) -}}
+    {{- end -}}
+    {{- if .installs -}}
+      {{- $_ := set $.facts.installer "component" .component -}}
+    {{- end -}}
+    {{- if not .hasImage -}}
+      {{- $_ := set $.facts.installer "hasArchive" true -}}
+    {{- end -}}
+    {{- if and (eq .componentValues.autoscaling.type "keda") (not .componentValues.autoscaling.keda.authentication) -}}
+      {{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if .facts.installer.hasArchive -}}
+    {{- $files := .Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
+    {{- $_ := set .facts.installer "checksum" (toJson $files | sha256sum) -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* ownImageQueues: the queues whose consumers all have `framework: none`. */}}
 {{- define "rabbitmq-workers.facts.ownImages" -}}
-{{- $ownImageQueues := list -}}
-{{- range .facts.workers -}}
-{{- range eq .role "consumer" | ternary .queues list -}}
-{{- if not (hasKey $.facts.consumers .) }}{{ $ownImageQueues = append $ownImageQueues . }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- $_ := set .facts "ownImageQueues" (uniq $ownImageQueues) -}}
+  {{- $ownImageQueues := list -}}
+  {{- range .facts.workers -}}
+    {{- range eq .role "consumer" | ternary .queues list -}}
+      {{- if not (hasKey $.facts.consumers .) -}}
+        {{- $ownImageQueues = append $ownImageQueues . -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := set .facts "ownImageQueues" (uniq $ownImageQueues) -}}
 {{- end -}}
 
 {{/*
@@ -261,21 +285,21 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 This step also completes the resources in each worker's values.
 */}}
 {{- define "rabbitmq-workers.facts.resources" -}}
-{{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
-{{- /*
-The broker's memory request defaults to its limit. Kubernetes would do the same in the pod, but
-admission policies look for the request in the StatefulSet.
-*/ -}}
-{{- $request := dig "limits" "memory" "1Gi" .facts.resources.broker -}}
-{{- $_ := merge .facts.resources.broker (dict "requests" (dict "memory" $request)) -}}
-{{- range $path, $resources := .facts.resources -}}
-{{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
-{{- end -}}
-{{- range .facts.workers -}}
-{{- include "rabbitmq-workers.worker.requestMemory" . -}}
-{{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .componentValues.resources "own" .own.resources) -}}
-{{- end -}}
-{{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
+  {{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
+  {{- /*
+  The broker's memory request defaults to its limit. Kubernetes would do the same in the pod, but
+  admission policies look for the request in the StatefulSet.
+  */ -}}
+  {{- $request := dig "limits" "memory" "1Gi" .facts.resources.broker -}}
+  {{- $_ := merge .facts.resources.broker (dict "requests" (dict "memory" $request)) -}}
+  {{- range $path, $resources := .facts.resources -}}
+    {{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
+  {{- end -}}
+  {{- range .facts.workers -}}
+    {{- include "rabbitmq-workers.worker.requestMemory" . -}}
+    {{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .componentValues.resources "own" .own.resources) -}}
+  {{- end -}}
+  {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
 {{- end -}}
 
 {{/*
@@ -286,19 +310,27 @@ admission policies look for the request in the StatefulSet.
 This step also sets each worker's `connection`.
 */}}
 {{- define "rabbitmq-workers.facts.logins" -}}
-{{- $broker := .Values.broker -}}
-{{- $auth := dict "secret" .facts.broker "keys" dict -}}
-{{- range $name, $_ := $broker.auth.secretKeys }}{{ $_ := set $auth.keys $name (kebabcase $name) }}{{ end -}}
-{{- with $broker.auth.existingSecret }}{{ $auth = dict "secret" . "keys" $broker.auth.secretKeys }}{{ end -}}
-{{- $_ := set .facts "auth" $auth -}}
-{{- $_ := set .facts "users" dict -}}
-{{- if $broker.enabled }}{{ $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) }}{{ end -}}
-{{- range .facts.workers }}{{ $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) }}{{ end -}}
+  {{- $broker := .Values.broker -}}
+  {{- $auth := dict "secret" .facts.broker "keys" dict -}}
+  {{- range $name, $_ := $broker.auth.secretKeys -}}
+    {{- $_ := set $auth.keys $name (kebabcase $name) -}}
+  {{- end -}}
+  {{- with $broker.auth.existingSecret -}}
+    {{- $auth = dict "secret" . "keys" $broker.auth.secretKeys -}}
+  {{- end -}}
+  {{- $_ := set .facts "auth" $auth -}}
+  {{- $_ := set .facts "users" dict -}}
+  {{- if $broker.enabled -}}
+    {{- $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) -}}
+  {{- end -}}
+  {{- range .facts.workers -}}
+    {{- $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* externalPorts: the ports in externalBroker.url, as strings. */}}
 {{- define "rabbitmq-workers.facts.externalPorts" -}}
-{{- $_ := set .facts "externalPorts" (include "rabbitmq-workers.externalPorts" . | fromJsonArray) -}}
+  {{- $_ := set .facts "externalPorts" (include "rabbitmq-workers.externalPorts" . | fromJsonArray) -}}
 {{- end -}}
 
 {{/*
@@ -307,16 +339,16 @@ This step also sets each worker's `connection`.
 - state: the reconciler's two input files, `desired` and `release`, and their `checksum`.
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
-{{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
-{{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
-{{- $_ := set .facts "delayedRetryQueues" (include "rabbitmq-workers.delayedRetryQueues" . | fromJsonArray) -}}
-{{- $_ := set .facts "permissions" dict -}}
-{{- range $role, $user := .facts.users -}}
-{{- $_ := set $.facts.permissions $role (include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson) -}}
-{{- end -}}
-{{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
-{{- $release := include "rabbitmq-workers.state.release" . | println -}}
-{{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
+  {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
+  {{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
+  {{- $_ := set .facts "delayedRetryQueues" (include "rabbitmq-workers.delayedRetryQueues" . | fromJsonArray) -}}
+  {{- $_ := set .facts "permissions" dict -}}
+  {{- range $role, $user := .facts.users -}}
+    {{- $_ := set $.facts.permissions $role (include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson) -}}
+  {{- end -}}
+  {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
+  {{- $release := include "rabbitmq-workers.state.release" . | println -}}
+  {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
 {{- end -}}
 
 {{/*
@@ -327,39 +359,43 @@ This step also sets each worker's `connection`.
 - adminCode: the ConfigMaps with the reconciler's code, see reconciler/_admin-pod.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.adminPods" -}}
-{{- $broker := .Values.broker -}}
-{{- $own := .Values.reconciler -}}
-{{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "componentValues" $broker) -}}
-{{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
-{{- /* These pods must resolve an external broker's name as the workers do. */ -}}
-{{- $worker := dict -}}
-{{- if .facts.isShared }}{{ $worker = (first .facts.workers | default dict).componentValues | default .Values.workerDefaults }}{{ end -}}
-{{- $_ := set .facts "admin" (dict
-      "resources" .facts.resources.reconciler
-      "podLabels" $own.podLabels
-      "podAnnotations" $own.podAnnotations
-      "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
-      "tolerations" ($own.tolerations | default $broker.tolerations)
-      "affinity" (pick $broker.affinity "nodeAffinity")
-      "priorityClassName" $broker.priorityClassName
-      "podSecurityContext" $broker.podSecurityContext
-      "securityContext" $broker.securityContext
-      "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" $broker | fromJson)
-      "hostAliases" ($broker.hostAliases | default $worker.hostAliases)
-      "dnsConfig" ($broker.dnsConfig | default $worker.dnsConfig)
-      "dnsPolicy" ($broker.dnsPolicy | default $worker.dnsPolicy)
-      "serviceAccount" (dict "create" false "name" $account "automount" false)
-      "terminationGracePeriodSeconds" 5) -}}
-{{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
-{{- $noAccount := dict "create" false "name" "" "automount" false -}}
-{{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
-{{- $_ := set .facts "adminCode" (include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml) -}}
+  {{- $broker := .Values.broker -}}
+  {{- $own := .Values.reconciler -}}
+  {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "componentValues" $broker) -}}
+  {{- if .facts.isShared -}}
+    {{- $account = printf "%s-reconciler" .facts.fullname -}}
+  {{- end -}}
+  {{- /* These pods must resolve an external broker's name as the workers do. */ -}}
+  {{- $worker := dict -}}
+  {{- if .facts.isShared -}}
+    {{- $worker = (first .facts.workers | default dict).componentValues | default .Values.workerDefaults -}}
+  {{- end -}}
+  {{- $_ := set .facts "admin" (dict
+        "resources" .facts.resources.reconciler
+        "podLabels" $own.podLabels
+        "podAnnotations" $own.podAnnotations
+        "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
+        "tolerations" ($own.tolerations | default $broker.tolerations)
+        "affinity" (pick $broker.affinity "nodeAffinity")
+        "priorityClassName" $broker.priorityClassName
+        "podSecurityContext" $broker.podSecurityContext
+        "securityContext" $broker.securityContext
+        "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" $broker | fromJson)
+        "hostAliases" ($broker.hostAliases | default $worker.hostAliases)
+        "dnsConfig" ($broker.dnsConfig | default $worker.dnsConfig)
+        "dnsPolicy" ($broker.dnsPolicy | default $worker.dnsPolicy)
+        "serviceAccount" (dict "create" false "name" $account "automount" false)
+        "terminationGracePeriodSeconds" 5) -}}
+  {{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
+  {{- $noAccount := dict "create" false "name" "" "automount" false -}}
+  {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
+  {{- $_ := set .facts "adminCode" (include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml) -}}
 {{- end -}}
 
 {{/* brokerFiles: the files in the brokers' ConfigMap whose change restarts them. */}}
 {{- define "rabbitmq-workers.facts.brokerFiles" -}}
-{{- $configMap := include (print .Template.BasePath "/broker/configmap.yaml") . | fromYaml -}}
-{{- $_ := set .facts "brokerFiles" (omit ($configMap.data | default dict) "replicas" "version" "management-url") -}}
+  {{- $configMap := include (print .Template.BasePath "/broker/configmap.yaml") . | fromYaml -}}
+  {{- $_ := set .facts "brokerFiles" (omit ($configMap.data | default dict) "replicas" "version" "management-url") -}}
 {{- end -}}
 
 {{/*
@@ -370,7 +406,7 @@ The hash comes from rendering the StatefulSet before this fact exists, so it cov
 the pod template except this label.
 */}}
 {{- define "rabbitmq-workers.facts.revision" -}}
-{{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}
-{{- $hash := dig "spec" "template" dict $statefulSet | toJson | sha256sum | trunc 10 -}}
-{{- $_ := set .facts "revision" (dict "rabbitmq-workers/revision" $hash) -}}
+  {{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}
+  {{- $hash := dig "spec" "template" dict $statefulSet | toJson | sha256sum | trunc 10 -}}
+  {{- $_ := set .facts "revision" (dict "rabbitmq-workers/revision" $hash) -}}
 {{- end -}}

@@ -5,7 +5,7 @@ nothing. So every caller of these helpers, or of `lookup`, must work with an emp
 
 {{/* Prints one decoded value of a Secret, or nothing. Usage: dict "root" $ "name" NAME "key" KEY */}}
 {{- define "rabbitmq-workers.lookup.secretValue" -}}
-{{- lookup "v1" "Secret" .root.Release.Namespace .name | dig "data" .key "" | b64dec -}}
+  {{- lookup "v1" "Secret" .root.Release.Namespace .name | dig "data" .key "" | b64dec -}}
 {{- end -}}
 
 {{/*
@@ -13,36 +13,36 @@ Prints the value that one entry of envFrom gives to an environment variable, or 
 Usage: dict "root" $ "source" ENTRY "name" VARIABLE
 */}}
 {{- define "rabbitmq-workers.lookup.variable" -}}
-{{- $prefix := .source.prefix | default "" -}}
-{{- if hasPrefix $prefix .name -}}
-{{- $key := trimPrefix $prefix .name -}}
-{{- with (.source.secretRef).name -}}
-{{- include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" (toString .) "key" $key) -}}
-{{- end -}}
-{{- with (.source.configMapRef).name -}}
-{{- lookup "v1" "ConfigMap" $.root.Release.Namespace (toString .) | dig "data" $key "" -}}
-{{- end -}}
-{{- end -}}
+  {{- $prefix := .source.prefix | default "" -}}
+  {{- if hasPrefix $prefix .name -}}
+    {{- $key := trimPrefix $prefix .name -}}
+    {{- with (.source.secretRef).name -}}
+      {{- include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" (toString .) "key" $key) -}}
+    {{- end -}}
+    {{- with (.source.configMapRef).name -}}
+      {{- lookup "v1" "ConfigMap" $.root.Release.Namespace (toString .) | dig "data" $key "" -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints this release's StatefulSets, also those of other charts in it, as a JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.releaseStatefulSets" -}}
-{{- $found := list -}}
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
-{{- if eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
-{{- $found = append $found . -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $found -}}
+  {{- $found := list -}}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+    {{- if eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
+      {{- $found = append $found . -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $found -}}
 {{- end -}}
 
 {{/* Prints "true" while the Job of this release's guard runs. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.hasRunningGuard" -}}
-{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
-{{- $labels := .metadata.labels | default dict -}}
-{{- $isInRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
-{{- if and $isInRelease (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
-{{- end -}}
+  {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
+    {{- $labels := .metadata.labels | default dict -}}
+    {{- $isInRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
+    {{- if and $isInRelease (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -51,5 +51,5 @@ list, even for a namespace that doesn't exist yet.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.lookup.hasCluster" -}}
-{{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}
+  {{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}
 {{- end -}}

@@ -1,6 +1,7 @@
 {{/*
-The pod spec fields that all components share. Service links are off because a Service named rabbitmq-node would set
-RABBITMQ_NODE_PORT, which the broker reads. Usage: SCOPE
+The pod spec fields that all components share. Service links are off because a Service named
+rabbitmq-node would set RABBITMQ_NODE_PORT, which the broker reads.
+Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.podSpec" -}}
 serviceAccountName: {{ include "rabbitmq-workers.serviceAccountName" . | quote }}
@@ -12,7 +13,7 @@ securityContext:
 {{- /* Server-side apply refuses a name that occurs twice. */}}
 {{- $pullSecrets := list }}
 {{- range concat ((.root.Values.global).imagePullSecrets | default list) .root.Values.imagePullSecrets }}
-{{- $pullSecrets = append $pullSecrets (kindIs "map" . | ternary . (dict "name" .)).name }}
+  {{- $pullSecrets = append $pullSecrets (kindIs "map" . | ternary . (dict "name" .)).name }}
 {{- end }}
 {{- with uniq $pullSecrets }}
 imagePullSecrets:
@@ -56,11 +57,17 @@ dnsPolicy: {{ . }}
 {{- with $aliases := .componentValues.hostAliases }}
 {{- /* Server-side apply refuses an address that occurs twice. */}}
 {{- $addresses := list }}
-{{- range $aliases }}{{ $addresses = append $addresses .ip }}{{ end }}
+{{- range $aliases }}
+  {{- $addresses = append $addresses .ip }}
+{{- end }}
 hostAliases:
   {{- range $ip := uniq $addresses }}
   {{- $hostnames := list }}
-  {{- range $aliases }}{{ if eq .ip $ip }}{{ $hostnames = concat $hostnames .hostnames }}{{ end }}{{ end }}
+  {{- range $aliases }}
+    {{- if eq .ip $ip }}
+      {{- $hostnames = concat $hostnames .hostnames }}
+    {{- end }}
+  {{- end }}
   - ip: {{ quote $ip }}
     hostnames: {{ uniq $hostnames | toJson }}
   {{- end }}
@@ -80,7 +87,7 @@ Prints, as JSON, the part of extraPodSpec that a pod inherits along with a secur
 Usage: VALUES
 */}}
 {{- define "rabbitmq-workers.inheritedPodSpec" -}}
-{{- pick (.extraPodSpec | default dict) "hostUsers" | toJson -}}
+  {{- pick (.extraPodSpec | default dict) "hostUsers" | toJson -}}
 {{- end -}}
 
 {{/*
@@ -112,24 +119,28 @@ the values give it one. A probe that has neither is left out.
 Usage: dict "componentValues" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
-{{- $probes := dict -}}
-{{- range $name, $handler := .handlers -}}
-{{- with get $.componentValues $name -}}
-{{- if pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
-{{- $_ := set $probes $name . -}}
-{{- else if $handler -}}
-{{- $_ := set $probes $name (merge (dict) . $handler) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- with $probes }}{{ toYaml . }}{{ end -}}
+  {{- $probes := dict -}}
+  {{- range $name, $handler := .handlers -}}
+    {{- with get $.componentValues $name -}}
+      {{- if pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
+        {{- $_ := set $probes $name . -}}
+      {{- else if $handler -}}
+        {{- $_ := set $probes $name (merge (dict) . $handler) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- with $probes -}}
+    {{- toYaml . -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* A container's resources and securityContext. Usage: VALUES */}}
 {{- define "rabbitmq-workers.resourcesAndSecurity" -}}
-{{- $fields := dict "securityContext" .securityContext -}}
-{{- with .resources }}{{ $_ := set $fields "resources" . }}{{ end -}}
-{{- toYaml $fields -}}
+  {{- $fields := dict "securityContext" .securityContext -}}
+  {{- with .resources -}}
+    {{- $_ := set $fields "resources" . -}}
+  {{- end -}}
+  {{- toYaml $fields -}}
 {{- end -}}
 
 {{/*
@@ -141,7 +152,11 @@ Usage: list MAP..., each from variable names to values. A value is a scalar, or 
 */}}
 {{- define "rabbitmq-workers.env" -}}
 {{- $env := dict -}}
-{{- range . }}{{ range $name, $value := . }}{{ $_ := set $env $name $value }}{{ end }}{{ end -}}
+{{- range . -}}
+  {{- range $name, $value := . -}}
+    {{- $_ := set $env $name $value -}}
+  {{- end -}}
+{{- end -}}
 env:
   {{- range $name, $value := $env }}
   {{- if kindIs "map" $value }}
@@ -162,19 +177,19 @@ env:
 
 {{/* Prints "true" if extraVolumeMounts already mounts /tmp. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.hasOwnTmp" -}}
-{{- with .componentValues.extraVolumeMounts -}}
-{{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
-{{- if regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts }}true{{ end -}}
-{{- end -}}
+  {{- with .componentValues.extraVolumeMounts -}}
+    {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
+    {{- if regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts }}true{{ end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Usage: include "rabbitmq-workers.serviceAccountName" SCOPE */}}
 {{- define "rabbitmq-workers.serviceAccountName" -}}
-{{- if .componentValues.serviceAccount.create -}}
-{{- .componentValues.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
-{{- else -}}
-{{- .componentValues.serviceAccount.name | default "default" -}}
-{{- end -}}
+  {{- if .componentValues.serviceAccount.create -}}
+    {{- .componentValues.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
+  {{- else -}}
+    {{- .componentValues.serviceAccount.name | default "default" -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -182,26 +197,26 @@ An image reference. Callers must quote it: YAML would read [fd00::1]:5000 as the
 Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}
-{{- $name := compact (list .image.registry .image.repository) | join "/" -}}
-{{- $mirror := (.root.Values.global).imageRegistry -}}
-{{- if and $mirror (ne (splitList "/" $mirror | first) (splitList "/" $name | first)) -}}
-{{- /*
-global.imageRegistry replaces only the registry's host. As in Docker, the first part of a name is a
-host if it is localhost, or has a dot or a colon.
-*/ -}}
-{{- $name = printf "%s/%s" $mirror (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
-{{- end -}}
-{{- printf "%s:%s" $name (.image.tag | default .tag) -}}
-{{- /*
-A published chart has its image's digest in the default values, and a digest overrides a tag. So
-drop that default digest if the user chose another image: by its name, by a tag, or with pullPolicy
-Never. A mirror of the same image keeps the digest.
-*/ -}}
-{{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
-{{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
-{{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
-{{- $isOtherImage := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
-{{- with and $hasPublishedDigest $isOtherImage | ternary "" .image.digest }}@{{ . }}{{ end -}}
+  {{- $name := compact (list .image.registry .image.repository) | join "/" -}}
+  {{- $mirror := (.root.Values.global).imageRegistry -}}
+  {{- if and $mirror (ne (splitList "/" $mirror | first) (splitList "/" $name | first)) -}}
+    {{- /*
+    global.imageRegistry replaces only the registry's host. As in Docker, the first part of a name
+    is a host if it is localhost, or has a dot or a colon.
+    */ -}}
+    {{- $name = printf "%s/%s" $mirror (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
+  {{- end -}}
+  {{- printf "%s:%s" $name (.image.tag | default .tag) -}}
+  {{- /*
+  A published chart has its image's digest in the default values, and a digest overrides a tag. So
+  drop that default digest if the user chose another image: by its name, by a tag, or with
+  pullPolicy Never. A mirror of the same image keeps the digest.
+  */ -}}
+  {{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
+  {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
+  {{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
+  {{- $isOtherImage := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
+  {{- with and $hasPublishedDigest $isOtherImage | ternary "" .image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}

@@ -10,8 +10,8 @@ other cluster-scoped kinds that does no harm: Kubernetes ignores the namespace.
 {{- $object := fromYaml (print $document "\n") }}
 {{- $metadata := $object.metadata }}
 {{- if and (kindIs "map" $metadata) (not $metadata.namespace) (not (regexMatch $clusterWide (toString $object.kind))) }}
-{{- $_ := set $metadata "namespace" $.Release.Namespace }}
-{{- $document = toYaml $object }}
+  {{- $_ := set $metadata "namespace" $.Release.Namespace }}
+  {{- $document = toYaml $object }}
 {{- end }}
 ---
 {{ $document }}

@@ -26,37 +26,40 @@ a broker in a container may base a relative one on the node's memory.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.broker.memory" -}}
-{{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .facts.resources.broker) -}}
-{{- $given := include "rabbitmq-workers.text" .Values.broker.memoryWatermark -}}
-{{- $watermark := include "rabbitmq-workers.bytes" $given -}}
-{{- if and (hasSuffix "%" $given) $limit -}}
-{{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}
-{{- end -}}
-{{- /*
-The free disk limit is the watermark, but at most 2Gi: that is room for four write-ahead logs of the
-largest size, 512Mi.
-*/ -}}
-{{- $freeDisk := and $watermark (min $watermark 2147483648 | toString) -}}
-{{- dict "limit" $limit "watermark" $watermark "freeDisk" $freeDisk | toJson -}}
+  {{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .facts.resources.broker) -}}
+  {{- $given := include "rabbitmq-workers.text" .Values.broker.memoryWatermark -}}
+  {{- $watermark := include "rabbitmq-workers.bytes" $given -}}
+  {{- if and (hasSuffix "%" $given) $limit -}}
+    {{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}
+  {{- end -}}
+  {{- /*
+  The free disk limit is the watermark, but at most 2Gi: that is room for four write-ahead logs of
+  the largest size, 512Mi.
+  */ -}}
+  {{- $freeDisk := and $watermark (min $watermark 2147483648 | toString) -}}
+  {{- dict "limit" $limit "watermark" $watermark "freeDisk" $freeDisk | toJson -}}
 {{- end -}}
 
 {{/* The DNS name of one broker. Usage: dict "root" $ "ordinal" NUMBER */}}
 {{- define "rabbitmq-workers.broker.host" -}}
-{{- $broker := .root.facts.broker -}}
-{{ $broker }}-{{ int .ordinal }}.{{ $broker }}-nodes.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
+  {{- $broker := .root.facts.broker -}}
+  {{ $broker }}-{{ int .ordinal }}.{{ $broker }}-nodes.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
 {{- end -}}
 
 {{/* The default node name. Kubernetes expands the variables. Usage: root */}}
 {{- define "rabbitmq-workers.broker.nodeName" -}}
-rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}
+  rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.broker.image" -}}
-{{- $tag := printf "%s-management" .Chart.AppVersion -}}
-{{- include "rabbitmq-workers.image" (dict "root" . "image" .Values.broker.image "tag" $tag) -}}
+  {{- $tag := printf "%s-management" .Chart.AppVersion -}}
+  {{- include "rabbitmq-workers.image" (dict "root" . "image" .Values.broker.image "tag" $tag) -}}
 {{- end -}}
 
-{{/* The StatefulSet's claim template. It is immutable, so it leaves out commonLabels and version labels. Usage: root */}}
+{{/*
+The StatefulSet's claim template. It is immutable, so it leaves out commonLabels and version labels.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.broker.volumeClaim" -}}
 {{- with .Values.broker.persistence -}}
 apiVersion: v1

@@ -17,35 +17,35 @@ Prints a user's patterns as JSON: {VHOST: {configure, write, read}}.
 Usage: dict "root" $ "role" (a key of `.facts.users`)
 */}}
 {{- define "rabbitmq-workers.permissions" -}}
-{{- $listed := (get .root.facts.users .role).permissions | default dict -}}
-{{- $workersByVhost := dict -}}
-{{- range .root.facts.workers -}}
-{{- /*
-A worker with `framework: none` may declare its queues only if it has its own user. The shared
-`worker` user never gets that permission, because it also allows deleting the queue.
-*/ -}}
-{{- if and (eq .user $.role) (or .hasFramework .componentValues.user) -}}
-{{- $_ := set $workersByVhost .vhost (append (dig .vhost list $workersByVhost) .) -}}
-{{- end -}}
-{{- end -}}
+  {{- $listed := (get .root.facts.users .role).permissions | default dict -}}
+  {{- $workersByVhost := dict -}}
+  {{- range .root.facts.workers -}}
+    {{- /*
+    A worker with `framework: none` may declare its queues only if it has its own user. The shared
+    `worker` user never gets that permission, because it also allows deleting the queue.
+    */ -}}
+    {{- if and (eq .user $.role) (or .hasFramework .componentValues.user) -}}
+      {{- $_ := set $workersByVhost .vhost (append (dig .vhost list $workersByVhost) .) -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $permissions := dict -}}
-{{- range $vhost := keys $listed $workersByVhost | uniq -}}
-{{- $needed := dict -}}
-{{- with get $workersByVhost $vhost -}}
-{{- $needed = include "rabbitmq-workers.permissions.needed" (dict "root" $.root "role" $.role "vhost" $vhost "workers" .) | fromJson -}}
-{{- end -}}
+  {{- $permissions := dict -}}
+  {{- range $vhost := keys $listed $workersByVhost | uniq -}}
+    {{- $needed := dict -}}
+    {{- with get $workersByVhost $vhost -}}
+      {{- $needed = include "rabbitmq-workers.permissions.needed" (dict "root" $.root "role" $.role "vhost" $vhost "workers" .) | fromJson -}}
+    {{- end -}}
 
-{{- $patterns := dict -}}
-{{- range list "configure" "write" "read" -}}
-{{- $_ := set $patterns . (include "rabbitmq-workers.permissions.pattern" (dict
-      "names" (dig . list $needed)
-      "consumed" (eq . "read" | ternary $needed.consumed list)
-      "listed" (dig $vhost . "" $listed))) -}}
-{{- end -}}
-{{- $_ := set $permissions $vhost $patterns -}}
-{{- end -}}
-{{- toJson $permissions -}}
+    {{- $patterns := dict -}}
+    {{- range list "configure" "write" "read" -}}
+      {{- $_ := set $patterns . (include "rabbitmq-workers.permissions.pattern" (dict
+            "names" (dig . list $needed)
+            "consumed" (eq . "read" | ternary $needed.consumed list)
+            "listed" (dig $vhost . "" $listed))) -}}
+    {{- end -}}
+    {{- $_ := set $permissions $vhost $patterns -}}
+  {{- end -}}
+  {{- toJson $permissions -}}
 {{- end -}}
 
 {{/*
@@ -54,41 +54,56 @@ consumed}. They also read each queue in `consumed`, with its dead-letter and del
 Usage: dict "root" $ "role" KEY "vhost" VHOST "workers" LIST
 */}}
 {{- define "rabbitmq-workers.permissions.needed" -}}
-{{- $facts := .root.facts -}}
-{{- $declared := list -}}
-{{- $consumed := list -}}
-{{- $produced := list -}}
-{{- $read := list -}}
-{{- $write := list "amq.default" -}}
-{{- range .workers -}}
-{{- if not .hasFramework }}{{ $declared = concat $declared .queues -}}
-{{- else if eq .role "consumer" }}{{ $consumed = concat $consumed .queues -}}
-{{- else }}{{ $produced = concat $produced .queues -}}
-{{- end -}}
-{{- $lendsLoginToTest := and .hasFramework $.root.Values.tests.enabled (eq .component (first $facts.frameworkWorkers).component) -}}
-{{- if $lendsLoginToTest }}{{ $read = append $read $facts.testQueue }}{{ end -}}
-{{- end -}}
+  {{- $facts := .root.facts -}}
+  {{- $declared := list -}}
+  {{- $consumed := list -}}
+  {{- $produced := list -}}
+  {{- $read := list -}}
+  {{- $write := list "amq.default" -}}
+  {{- range .workers -}}
+    {{- if not .hasFramework -}}
+      {{- $declared = concat $declared .queues -}}
+    {{- else if eq .role "consumer" -}}
+      {{- $consumed = concat $consumed .queues -}}
+    {{- else -}}
+      {{- $produced = concat $produced .queues -}}
+    {{- end -}}
+    {{- $lendsLoginToTest := and .hasFramework $.root.Values.tests.enabled (eq .component (first $facts.frameworkWorkers).component) -}}
+    {{- if $lendsLoginToTest -}}
+      {{- $read = append $read $facts.testQueue -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- range $consumed -}}
-{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
-{{- if .exchange }}{{ $write = append $write .exchange }}{{ else }}{{ $read = append $read .routingKey }}{{ end -}}
-{{- end -}}
-{{- end -}}
+  {{- range $consumed -}}
+    {{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
+      {{- if .exchange -}}
+        {{- $write = append $write .exchange -}}
+      {{- else -}}
+        {{- $read = append $read .routingKey -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- range $produced }}{{ $read = append $read (print . ".dead") }}{{ end -}}
-{{- range $produced -}}
-{{- $isRead := or (has . $read) (has . $consumed) (has (trimSuffix ".dead" .) $consumed) -}}
-{{- if not $isRead }}{{ $write = append $write . }}{{ end -}}
-{{- end -}}
+  {{- range $produced -}}
+    {{- $read = append $read (print . ".dead") -}}
+  {{- end -}}
+  {{- range $produced -}}
+    {{- $isRead := or (has . $read) (has . $consumed) (has (trimSuffix ".dead" .) $consumed) -}}
+    {{- if not $isRead -}}
+      {{- $write = append $write . -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- /* Only the shared user may write to every exchange. Other users list exchanges in `users`. */ -}}
-{{- if eq .role "worker" -}}
-{{- $write = concat $write (list "amq.direct" "amq.fanout" "amq.headers" "amq.match" "amq.topic") -}}
-{{- range $name, $exchange := .root.Values.exchanges -}}
-{{- if eq ($exchange.vhost | default "/") $.vhost }}{{ $write = append $write $name }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- dict "configure" $declared "write" (concat $write $declared) "read" (concat $read $declared) "consumed" $consumed | toJson -}}
+  {{- /* Only the shared user may write to every exchange. Other users list exchanges in `users`. */ -}}
+  {{- if eq .role "worker" -}}
+    {{- $write = concat $write (list "amq.direct" "amq.fanout" "amq.headers" "amq.match" "amq.topic") -}}
+    {{- range $name, $exchange := .root.Values.exchanges -}}
+      {{- if eq ($exchange.vhost | default "/") $.vhost -}}
+        {{- $write = append $write $name -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- dict "configure" $declared "write" (concat $write $declared) "read" (concat $read $declared) "consumed" $consumed | toJson -}}
 {{- end -}}
 
 {{/*
@@ -98,31 +113,38 @@ anyway. If Go can't compile `listed`, regexMatch is false, and every name stays.
 Usage: dict "names" LIST "consumed" LIST "listed" PATTERN
 */}}
 {{- define "rabbitmq-workers.permissions.pattern" -}}
-{{- $listed := .listed | default "^$" -}}
-{{- $consumed := .consumed | default list -}}
-{{- $delays := include "rabbitmq-workers.queue.delays" . -}}
-{{- $suffixes := list "" ".dead" -}}
-{{- range splitList "|" $delays }}{{ $suffixes = append $suffixes (print ".delay." .) }}{{ end -}}
+  {{- $listed := .listed | default "^$" -}}
+  {{- $consumed := .consumed | default list -}}
+  {{- $delays := include "rabbitmq-workers.queue.delays" . -}}
+  {{- $suffixes := list "" ".dead" -}}
+  {{- range splitList "|" $delays -}}
+    {{- $suffixes = append $suffixes (print ".delay." .) -}}
+  {{- end -}}
 
-{{- $queues := list -}}
-{{- range $queue := $consumed -}}
-{{- range $suffixes -}}
-{{- if not (regexMatch $listed (print $queue .)) }}{{ $queues = append $queues (regexQuoteMeta $queue) }}{{ break }}{{ end -}}
-{{- end -}}
-{{- end -}}
+  {{- $queues := list -}}
+  {{- range $queue := $consumed -}}
+    {{- range $suffixes -}}
+      {{- if not (regexMatch $listed (print $queue .)) -}}
+        {{- $queues = append $queues (regexQuoteMeta $queue) -}}
+        {{- break -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $alternatives := list -}}
-{{- with $queues -}}
-{{- $alternatives = list (printf `(?:%s)(?:|\.dead|\.delay\.(?:%s))` (uniq . | sortAlpha | join "|") $delays) -}}
-{{- end -}}
-{{- range .names -}}
-{{- $isMatched := or (regexMatch $listed .) (has (trimSuffix ".dead" .) $consumed) -}}
-{{- if not $isMatched }}{{ $alternatives = append $alternatives (regexQuoteMeta .) }}{{ end -}}
-{{- end -}}
+  {{- $alternatives := list -}}
+  {{- with $queues -}}
+    {{- $alternatives = list (printf `(?:%s)(?:|\.dead|\.delay\.(?:%s))` (uniq . | sortAlpha | join "|") $delays) -}}
+  {{- end -}}
+  {{- range .names -}}
+    {{- $isMatched := or (regexMatch $listed .) (has (trimSuffix ".dead" .) $consumed) -}}
+    {{- if not $isMatched -}}
+      {{- $alternatives = append $alternatives (regexQuoteMeta .) -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- if $alternatives -}}
-^(?:{{ uniq $alternatives | sortAlpha | join "|" }})${{ with .listed }}|{{ . }}{{ end }}
-{{- else -}}
-{{ $listed }}
-{{- end -}}
+  {{- if $alternatives -}}
+    ^(?:{{ uniq $alternatives | sortAlpha | join "|" }})${{ with .listed }}|{{ . }}{{ end }}
+  {{- else -}}
+    {{ $listed }}
+  {{- end -}}
 {{- end -}}

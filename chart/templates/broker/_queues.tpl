@@ -20,10 +20,12 @@ such as `prefetch`, configure the queue's consumers.
 Usage: the entry
 */}}
 {{- define "rabbitmq-workers.queue.brokerKeys" -}}
-{{- $options := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
-{{- $keys := keys . | sortAlpha -}}
-{{- range $key, $_ := $options }}{{ $keys = without $keys $key }}{{ end -}}
-{{- toJson $keys -}}
+  {{- $options := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
+  {{- $keys := keys . | sortAlpha -}}
+  {{- range $key, $_ := $options -}}
+    {{- $keys = without $keys $key -}}
+  {{- end -}}
+  {{- toJson $keys -}}
 {{- end -}}
 
 {{/* Prints the suffixes of the queues NAME.delay.SUFFIX, as in admin/topology/objects.py. */}}
@@ -31,25 +33,29 @@ Usage: the entry
 
 {{/* Prints "true" if the queue dead-letters to NAME.dead. Usage: an entry of `.facts.queues` */}}
 {{- define "rabbitmq-workers.queue.hasDeadLetterQueue" -}}
-{{- with .deadLetter -}}
-{{- if and .enabled (not (or .exchange .queue)) }}true{{ end -}}
-{{- end -}}
+  {{- with .deadLetter -}}
+    {{- if and .enabled (not (or .exchange .queue)) }}true{{ end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints the names of the queues that the release declares, as a sorted JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.queueNames" -}}
-{{- $names := keys .Values.queues -}}
-{{- range .facts.workers -}}
-{{- /*
-Declare each worker's queues. On a shared broker, declare only those that our framework consumes,
-because that broker may refuse a client that redeclares our quorum queue without a type. There, any
-other queue needs an entry in `queues`.
-*/ -}}
-{{- if or (not $.facts.isShared) (and .hasFramework (eq .role "consumer")) }}{{ $names = concat $names .queues }}{{ end -}}
-{{- end -}}
+  {{- $names := keys .Values.queues -}}
+  {{- range .facts.workers -}}
+    {{- /*
+    Declare each worker's queues. On a shared broker, declare only those that our framework
+    consumes, because that broker may refuse a client that redeclares our quorum queue without a
+    type. There, any other queue needs an entry in `queues`.
+    */ -}}
+    {{- if or (not $.facts.isShared) (and .hasFramework (eq .role "consumer")) -}}
+      {{- $names = concat $names .queues -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- range include "rabbitmq-workers.clientDeclaredQueues" . | fromJsonArray }}{{ $names = without $names . }}{{ end -}}
-{{- uniq $names | sortAlpha | toJson -}}
+  {{- range include "rabbitmq-workers.clientDeclaredQueues" . | fromJsonArray -}}
+    {{- $names = without $names . -}}
+  {{- end -}}
+  {{- uniq $names | sortAlpha | toJson -}}
 {{- end -}}
 
 {{/*
@@ -58,14 +64,20 @@ have `adopt: false`, and only workers with `framework: none` use them.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.clientDeclaredQueues" -}}
-{{- $names := dict -}}
-{{- range .facts.workers -}}
-{{- range .queues }}{{ if not (dig . "adopt" true $.Values.queues) }}{{ $_ := set $names . true }}{{ end }}{{ end -}}
-{{- end -}}
-{{- range .facts.frameworkWorkers -}}
-{{- range .queues }}{{ $_ := unset $names . }}{{ end -}}
-{{- end -}}
-{{- keys $names | sortAlpha | toJson -}}
+  {{- $names := dict -}}
+  {{- range .facts.workers -}}
+    {{- range .queues -}}
+      {{- if not (dig . "adopt" true $.Values.queues) -}}
+        {{- $_ := set $names . true -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range .facts.frameworkWorkers -}}
+    {{- range .queues -}}
+      {{- $_ := unset $names . -}}
+    {{- end -}}
+  {{- end -}}
+  {{- keys $names | sortAlpha | toJson -}}
 {{- end -}}
 
 {{/*
@@ -74,98 +86,115 @@ and what it inherits from `queueDefaults`. The dead-letter queue NAME.dead is le
 reconciler declares it along with NAME.
 */}}
 {{- define "rabbitmq-workers.queues" -}}
-{{- $queues := dict -}}
-{{- range $name := include "rabbitmq-workers.queueNames" . | fromJsonArray -}}
-{{- $own := get $.Values.queues $name | default dict -}}
-{{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
-{{- /* Not `merge`, which treats false as unset. */ -}}
-{{- $queue := mergeOverwrite $defaults (deepCopy $own) -}}
+  {{- $queues := dict -}}
+  {{- range $name := include "rabbitmq-workers.queueNames" . | fromJsonArray -}}
+    {{- $own := get $.Values.queues $name | default dict -}}
+    {{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
+    {{- /* Not `merge`, which treats false as unset. */ -}}
+    {{- $queue := mergeOverwrite $defaults (deepCopy $own) -}}
 
-{{- $source := get $queues (trimSuffix ".dead" $name) | default dict -}}
-{{- $isDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source -}}
-{{- if $isDeadLetterQueue -}}
-{{- /*
-An entry for NAME.dead may add bindings and configure consumers. With any other key, or in another
-virtual host, it counts as a separate queue, which checks.topologyNames refuses.
-*/ -}}
-{{- $otherKeys := without (include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray) "bindings" -}}
-{{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
-{{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
-{{- end -}}
-{{- if not $isDeadLetterQueue }}{{ $_ := set $queues $name $queue }}{{ end -}}
-{{- end -}}
+    {{- $source := get $queues (trimSuffix ".dead" $name) | default dict -}}
+    {{- $isDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source -}}
+    {{- if $isDeadLetterQueue -}}
+      {{- /*
+      An entry for NAME.dead may add bindings and configure consumers. With any other key, or in
+      another virtual host, it counts as a separate queue, which checks.topologyNames refuses.
+      */ -}}
+      {{- $otherKeys := without (include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray) "bindings" -}}
+      {{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
+      {{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
+    {{- end -}}
+    {{- if not $isDeadLetterQueue -}}
+      {{- $_ := set $queues $name $queue -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- if and .Values.tests.enabled (not (hasKey $queues .facts.testQueue)) -}}
-{{- $vhost := "/" -}}
-{{- with .facts.frameworkWorkers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
-{{- $_ := set $queues .facts.testQueue (dict "type" "quorum" "vhost" $vhost) -}}
-{{- end -}}
-{{- toJson $queues -}}
+  {{- if and .Values.tests.enabled (not (hasKey $queues .facts.testQueue)) -}}
+    {{- $vhost := "/" -}}
+    {{- with .facts.frameworkWorkers -}}
+      {{- $vhost = (first .).vhost | default "/" -}}
+    {{- end -}}
+    {{- $_ := set $queues .facts.testQueue (dict "type" "quorum" "vhost" $vhost) -}}
+  {{- end -}}
+  {{- toJson $queues -}}
 {{- end -}}
 
 {{/* Prints what a queue inherits from `queueDefaults`, as JSON. Usage: dict "root" $ "name" NAME "own" (its entry) */}}
 {{- define "rabbitmq-workers.queue.defaults" -}}
-{{- $facts := .root.facts -}}
-{{- $all := .root.Values.queueDefaults -}}
-{{- $type := .own.type | default $all.type -}}
-{{- $defaults := pick $all "type" "arguments" -}}
-{{- $_ := set $defaults "vhost" (get $facts.queueVhosts .name | default "/") -}}
+  {{- $facts := .root.facts -}}
+  {{- $all := .root.Values.queueDefaults -}}
+  {{- $type := .own.type | default $all.type -}}
+  {{- $defaults := pick $all "type" "arguments" -}}
+  {{- $_ := set $defaults "vhost" (get $facts.queueVhosts .name | default "/") -}}
 
-{{- /* An entry's null removes one inherited argument, or all of them. */ -}}
-{{- $entry := get $facts.queuesWithNulls .name | default dict -}}
-{{- if and (hasKey $entry "arguments") (kindIs "invalid" $entry.arguments) }}{{ $_ := unset $defaults "arguments" }}{{ end -}}
-{{- range $argument, $_ := $entry.arguments -}}
-{{- with $defaults.arguments }}{{ $_ := set $defaults "arguments" (omit . $argument) }}{{ end -}}
+  {{- /* An entry's null removes one inherited argument, or all of them. */ -}}
+  {{- $entry := get $facts.queuesWithNulls .name | default dict -}}
+  {{- if and (hasKey $entry "arguments") (kindIs "invalid" $entry.arguments) -}}
+    {{- $_ := unset $defaults "arguments" -}}
+  {{- end -}}
+  {{- range $argument, $_ := $entry.arguments -}}
+    {{- with $defaults.arguments -}}
+      {{- $_ := set $defaults "arguments" (omit . $argument) -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- /*
+  A queue inherits each limit that its type supports, unless its entry sets that limit or cancels it
+  with null.
+  */ -}}
+  {{- range $key, $limit := omit $all "type" "arguments" "deadLetter" -}}
+    {{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
+    {{- if and (has $type $types) (not (hasKey $entry $key)) -}}
+      {{- $_ := set $defaults $key $limit -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- /*
+  Don't inherit the default dead-letter target if the queue has its own `deadLetter`, or if the
+  queue is that target or is bound to it: it would dead-letter to itself.
+  */ -}}
+  {{- if ne $type "stream" -}}
+    {{- $isTarget := or (eq .name ($all.deadLetter.queue | default "")) (hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "")) -}}
+    {{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
+    {{- if or .own.deadLetter $isTarget -}}
+      {{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $defaults -}}
 {{- end -}}
 
-{{- /*
-A queue inherits each limit that its type supports, unless its entry sets that limit or cancels it
-with null.
-*/ -}}
-{{- range $key, $limit := omit $all "type" "arguments" "deadLetter" -}}
-{{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
-{{- if and (has $type $types) (not (hasKey $entry $key)) }}{{ $_ := set $defaults $key $limit }}{{ end -}}
-{{- end -}}
-
-{{- /*
-Don't inherit the default dead-letter target if the queue has its own `deadLetter`, or if the queue
-is that target or is bound to it: it would dead-letter to itself.
-*/ -}}
-{{- if ne $type "stream" -}}
-{{- $isTarget := or (eq .name ($all.deadLetter.queue | default "")) (hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "")) -}}
-{{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
-{{- if or .own.deadLetter $isTarget }}{{ $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") }}{{ end -}}
-{{- end -}}
-{{- toJson $defaults -}}
-{{- end -}}
-
-{{/* Prints the bindings of `queues` and `exchanges` as JSON: {path, vhost, source, destination, kind, routingKey, arguments} */}}
+{{/*
+Prints the bindings of `queues` and `exchanges` as JSON: {path, vhost, source, destination, kind,
+routingKey, arguments}
+*/}}
 {{- define "rabbitmq-workers.bindings" -}}
-{{- $bindings := list -}}
-{{- range $kind, $entries := dict "queue" .Values.queues "exchange" .Values.exchanges -}}
-{{- range $name, $entry := $entries -}}
-{{- $vhost := $entry.vhost | default "/" -}}
-{{- if eq $kind "queue" -}}
-{{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name)) | default dict).vhost | default $vhost -}}
-{{- end -}}
+  {{- $bindings := list -}}
+  {{- range $kind, $entries := dict "queue" .Values.queues "exchange" .Values.exchanges -}}
+    {{- range $name, $entry := $entries -}}
+      {{- $vhost := $entry.vhost | default "/" -}}
+      {{- if eq $kind "queue" -}}
+        {{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name)) | default dict).vhost | default $vhost -}}
+      {{- end -}}
 
-{{- range $source, $routes := $entry.bindings -}}
-{{- range $route := $routes -}}
-{{- if kindIs "string" $route }}{{ $route = dict "routingKey" $route }}{{ end -}}
-{{- include "rabbitmq-workers.dropNulls" $route -}}
-{{- $bindings = append $bindings (dict
-      "path" (printf "%ss.%s.bindings" $kind $name)
-      "vhost" $vhost
-      "source" $source
-      "destination" $name
-      "kind" $kind
-      "routingKey" ($route.routingKey | default "")
-      "arguments" ($route.arguments | default dict)) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $bindings -}}
+      {{- range $source, $routes := $entry.bindings -}}
+        {{- range $route := $routes -}}
+          {{- if kindIs "string" $route -}}
+            {{- $route = dict "routingKey" $route -}}
+          {{- end -}}
+          {{- include "rabbitmq-workers.dropNulls" $route -}}
+          {{- $bindings = append $bindings (dict
+                "path" (printf "%ss.%s.bindings" $kind $name)
+                "vhost" $vhost
+                "source" $source
+                "destination" $name
+                "kind" $kind
+                "routingKey" ($route.routingKey | default "")
+                "arguments" ($route.arguments | default dict)) -}}
+        {{- end -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $bindings -}}
 {{- end -}}
 
 {{/*
@@ -175,37 +204,45 @@ active consumer is left out, because later messages overtake a delayed one.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.delayedRetryQueues" -}}
-{{- $names := list -}}
-{{- range $name, $queue := .facts.queues -}}
-{{- /* Without dead letters, the pause could need a new policy, which would displace the user's. */ -}}
-{{- $isListed := and (hasKey $.Values.queues $name) (dig "deadLetter" "enabled" false $queue) -}}
-{{- $isForOthers := or (has $name $.facts.ownImageQueues) (and $isListed (not (hasKey $.facts.consumers $name))) -}}
-{{- $isSingleActive := dig "arguments" "x-single-active-consumer" false $queue -}}
-{{- if and $isForOthers (eq $queue.type "quorum") (not $isSingleActive) }}{{ $names = append $names $name }}{{ end -}}
-{{- end -}}
+  {{- $names := list -}}
+  {{- range $name, $queue := .facts.queues -}}
+    {{- /* Without dead letters, the pause could need a new policy, which would displace the user's. */ -}}
+    {{- $isListed := and (hasKey $.Values.queues $name) (dig "deadLetter" "enabled" false $queue) -}}
+    {{- $isForOthers := or (has $name $.facts.ownImageQueues) (and $isListed (not (hasKey $.facts.consumers $name))) -}}
+    {{- $isSingleActive := dig "arguments" "x-single-active-consumer" false $queue -}}
+    {{- if and $isForOthers (eq $queue.type "quorum") (not $isSingleActive) -}}
+      {{- $names = append $names $name -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- /*
-Leave out dead-letter queues. `workers dead list` requeues the messages that it reads, and a delay
-would hide them from the next command.
-*/ -}}
-{{- if $names -}}
-{{- range include "rabbitmq-workers.deadLetterQueues" . | fromJsonArray }}{{ $names = without $names . }}{{ end -}}
-{{- end -}}
-{{- toJson $names -}}
+  {{- /*
+  Leave out dead-letter queues. `workers dead list` requeues the messages that it reads, and a delay
+  would hide them from the next command.
+  */ -}}
+  {{- if $names -}}
+    {{- range include "rabbitmq-workers.deadLetterQueues" . | fromJsonArray -}}
+      {{- $names = without $names . -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $names -}}
 {{- end -}}
 
 {{/* Prints the names of the queues that may get another queue's dead letters, as a JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.deadLetterQueues" -}}
-{{- $names := list -}}
-{{- range $name, $_ := .facts.queues -}}
-{{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" $name) | fromJson -}}
-{{- if $target.exchange -}}
-{{- range $.facts.bindings }}{{ if eq .source $target.exchange }}{{ $names = append $names .destination }}{{ end }}{{ end -}}
-{{- else -}}
-{{- $names = append $names ($target.routingKey | default (print $name ".dead")) -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $names -}}
+  {{- $names := list -}}
+  {{- range $name, $_ := .facts.queues -}}
+    {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" $name) | fromJson -}}
+    {{- if $target.exchange -}}
+      {{- range $.facts.bindings -}}
+        {{- if eq .source $target.exchange -}}
+          {{- $names = append $names .destination -}}
+        {{- end -}}
+      {{- end -}}
+    {{- else -}}
+      {{- $names = append $names ($target.routingKey | default (print $name ".dead")) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $names -}}
 {{- end -}}
 
 {{/*
@@ -214,8 +251,8 @@ queueDefaults.KEY.
 Usage: list $ NAME DOTTED_KEY
 */}}
 {{- define "rabbitmq-workers.queue.path" -}}
-{{- $name := index . 1 -}}
-{{- $key := index . 2 -}}
-{{- $isOwn := hasKey (dig $name dict (first .).Values.queues) (splitList "." $key | first) -}}
-{{- if $isOwn }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
+  {{- $name := index . 1 -}}
+  {{- $key := index . 2 -}}
+  {{- $isOwn := hasKey (dig $name dict (first .).Values.queues) (splitList "." $key | first) -}}
+  {{- if $isOwn }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
 {{- end -}}

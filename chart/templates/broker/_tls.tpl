@@ -7,13 +7,17 @@ Usage: root
 {{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
 {{- $names := list -}}
 {{- range list .facts.broker .facts.clientService.name .Values.broker.service.alias | compact -}}
-{{- $names = concat $names (list . (printf "%s.%s" . $namespace) (printf "%s.%s.svc" . $namespace) (printf "%s.%s" . $domain)) -}}
+  {{- $names = concat $names (list . (printf "%s.%s" . $namespace) (printf "%s.%s.svc" . $namespace) (printf "%s.%s" . $domain)) -}}
 {{- end -}}
 {{- $names = append $names (printf "*.%s-nodes.%s" .facts.broker $domain) -}}
 
 {{- $addresses := list -}}
 {{- range .Values.broker.tls.extraNames -}}
-{{- if regexMatch ":|^[0-9.]+$" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $names = append $names . }}{{ end -}}
+  {{- if regexMatch ":|^[0-9.]+$" . -}}
+    {{- $addresses = append $addresses . -}}
+  {{- else -}}
+    {{- $names = append $names . -}}
+  {{- end -}}
 {{- end -}}
 - {suffix: tls, dnsNames: {{ uniq $names | toJson }}, addresses: {{ uniq $addresses | toJson }}}
 {{- if .Values.broker.tls.verifyClients }}
@@ -27,17 +31,17 @@ private key, or old and new brokers would reject each other during the rollout.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.broker.ca" -}}
-{{- $name := printf "%s-ca" .facts.broker -}}
-{{- $live := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
-{{- $ca := dict "Cert" (get $live "tls.crt" | b64dec) "Key" (get $live "tls.key" | b64dec) -}}
-{{- /*
-Issue a CA certificate if there is none, or if the Secret with the brokers' certificate is missing:
-deleting that Secret is how users ask for a renewal.
-*/ -}}
-{{- if not (and $live (lookup "v1" "Secret" .Release.Namespace .facts.tls.server)) -}}
-{{- $ca = genCAWithKey $name (int .Values.broker.tls.validityDays) (or $ca.Key (genPrivateKey "ecdsa")) -}}
-{{- end -}}
-{{- toJson $ca -}}
+  {{- $name := printf "%s-ca" .facts.broker -}}
+  {{- $live := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
+  {{- $ca := dict "Cert" (get $live "tls.crt" | b64dec) "Key" (get $live "tls.key" | b64dec) -}}
+  {{- /*
+  Issue a CA certificate if there is none, or if the Secret with the brokers' certificate is
+  missing: deleting that Secret is how users ask for a renewal.
+  */ -}}
+  {{- if not (and $live (lookup "v1" "Secret" .Release.Namespace .facts.tls.server)) -}}
+    {{- $ca = genCAWithKey $name (int .Values.broker.tls.validityDays) (or $ca.Key (genPrivateKey "ecdsa")) -}}
+  {{- end -}}
+  {{- toJson $ca -}}
 {{- end -}}
 
 {{/* The fields of a `secret` volume with the brokers' certificate. Usage: root */}}

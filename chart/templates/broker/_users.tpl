@@ -7,40 +7,48 @@ Prints every user of the release's broker as JSON, by its role or its key in `us
                           Secret in the cluster, else random
 */}}
 {{- define "rabbitmq-workers.users" -}}
-{{- $auth := .Values.broker.auth -}}
-{{- $secret := .facts.auth.secret -}}
-{{- $keys := .facts.auth.keys -}}
-{{- $fullAccess := dict -}}
-{{- range prepend .Values.vhosts "/" }}{{ $_ := set $fullAccess . (dict "configure" ".*" "write" ".*" "read" ".*") }}{{ end -}}
-{{- $monitoredVhosts := dict "/" dict -}}
-{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $monitoredVhosts $vhost dict }}{{ end -}}
+  {{- $auth := .Values.broker.auth -}}
+  {{- $secret := .facts.auth.secret -}}
+  {{- $keys := .facts.auth.keys -}}
+  {{- $fullAccess := dict -}}
+  {{- range prepend .Values.vhosts "/" -}}
+    {{- $_ := set $fullAccess . (dict "configure" ".*" "write" ".*" "read" ".*") -}}
+  {{- end -}}
+  {{- $monitoredVhosts := dict "/" dict -}}
+  {{- range $vhost := .facts.queueVhosts -}}
+    {{- $_ := set $monitoredVhosts $vhost dict -}}
+  {{- end -}}
 
-{{- $users := dict
-      "administrator" (dict "username" $auth.username "password" $auth.password
-        "tags" (list "administrator") "permissions" $fullAccess
-        "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
-      "worker" (dict "username" $auth.workerUsername "password" $auth.workerPassword
-        "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword))
-      "scaler" (dict "username" $auth.scalerUsername "password" $auth.scalerPassword
-        "tags" (list "monitoring") "permissions" $monitoredVhosts
-        "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
-{{- if not .facts.scaler }}{{ $_ := unset $users "scaler" }}{{ end -}}
-{{- range $users }}{{ $_ := set . "existingSecret" $auth.existingSecret }}{{ end -}}
+  {{- $users := dict
+        "administrator" (dict "username" $auth.username "password" $auth.password
+          "tags" (list "administrator") "permissions" $fullAccess
+          "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
+        "worker" (dict "username" $auth.workerUsername "password" $auth.workerPassword
+          "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword))
+        "scaler" (dict "username" $auth.scalerUsername "password" $auth.scalerPassword
+          "tags" (list "monitoring") "permissions" $monitoredVhosts
+          "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
+  {{- if not .facts.scaler -}}
+    {{- $_ := unset $users "scaler" -}}
+  {{- end -}}
+  {{- range $users -}}
+    {{- $_ := set . "existingSecret" $auth.existingSecret -}}
+  {{- end -}}
 
-{{- range $name, $user := .Values.users -}}
-{{- $keys := and .existingSecret .secretKeys | default dict -}}
-{{- $login := dict
-      "secret" (.existingSecret | default (printf "%s-user-%s" $.facts.broker $name))
-      "usernameKey" ($keys.username | default "username")
-      "passwordKey" ($keys.password | default "password") -}}
-{{- $_ := set $users $name (merge (dict "username" (.username | default $name) "login" $login) $user) -}}
-{{- end -}}
+  {{- range $name, $user := .Values.users -}}
+    {{- $keys := and .existingSecret .secretKeys | default dict -}}
+    {{- $login := dict
+          "secret" (.existingSecret | default (printf "%s-user-%s" $.facts.broker $name))
+          "usernameKey" ($keys.username | default "username")
+          "passwordKey" ($keys.password | default "password") -}}
+    {{- $_ := set $users $name (merge (dict "username" (.username | default $name) "login" $login) $user) -}}
+  {{- end -}}
 
-{{- range $users -}}
-{{- if not .existingSecret -}}
-{{- $live := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" .login.secret "key" .login.passwordKey) -}}
-{{- $_ := set . "password" (or .password $live (randAlphaNum 32)) -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $users -}}
+  {{- range $users -}}
+    {{- if not .existingSecret -}}
+      {{- $live := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" .login.secret "key" .login.passwordKey) -}}
+      {{- $_ := set . "password" (or .password $live (randAlphaNum 32)) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $users -}}
 {{- end -}}

@@ -122,7 +122,9 @@ data:
     # Leave enough disk space to write out the write-ahead log.
     disk_free_limit.absolute = {{ .freeDisk }}
     {{- $logBytes := div .freeDisk 4 }}
-    {{- with .limit }}{{ $logBytes = div . 8 | min $logBytes }}{{ end }}
+    {{- with .limit }}
+      {{- $logBytes = div . 8 | min $logBytes }}
+    {{- end }}
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
     {{- /*
     RabbitMQ 4.3 renamed this setting, and silently ignores the old name. The new name would keep an

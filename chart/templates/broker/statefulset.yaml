@@ -62,7 +62,9 @@ spec:
                 "RABBITMQ_ENABLED_PLUGINS_FILE" "/etc/rabbitmq/conf.d/enabled_plugins"
                 "RABBITMQ_NODENAME" (include "rabbitmq-workers.broker.nodeName" $)
                 "RABBITMQ_USE_LONGNAME" "true" }}
-          {{- if .advancedConfig }}{{ $_ := set $own "RABBITMQ_ADVANCED_CONFIG_FILE" "/etc/rabbitmq/conf.d/advanced.config" }}{{ end }}
+          {{- if .advancedConfig }}
+            {{- $_ := set $own "RABBITMQ_ADVANCED_CONFIG_FILE" "/etc/rabbitmq/conf.d/advanced.config" }}
+          {{- end }}
           {{- include "rabbitmq-workers.env" (list $own .env) | nindent 10 }}
           ports:
             {{- range $.facts.ports }}

@@ -17,8 +17,8 @@ stringData:
 {{- $isSame := eq $checksum (dig "metadata" "annotations" "checksum/names" "" $secret) }}
 {{- $made := dict "Cert" (get $present "tls.crt" | b64dec) "Key" (get $present "tls.key" | b64dec) }}
 {{- if not (and $isSame (eq $ca.Cert (get $present "ca.crt" | b64dec))) }}
-{{- $signer := buildCustomCert (b64enc $ca.Cert) (b64enc $ca.Key) }}
-{{- $made = genSignedCertWithKey (first .dnsNames) .addresses .dnsNames (int $.Values.broker.tls.validityDays) $signer (genPrivateKey "ecdsa") }}
+  {{- $signer := buildCustomCert (b64enc $ca.Cert) (b64enc $ca.Key) }}
+  {{- $made = genSignedCertWithKey (first .dnsNames) .addresses .dnsNames (int $.Values.broker.tls.validityDays) $signer (genPrivateKey "ecdsa") }}
 {{- end }}
 ---
 apiVersion: v1

@@ -3,9 +3,15 @@
 {{- if and (hasKey $.Values.users $name) (not .existingSecret) }}
 {{- $host := printf "%s.%s.svc" $.facts.broker $.Release.Namespace }}
 {{- $vhosts := keys (.permissions | default dict) }}
-{{- range $.facts.workers }}{{ if eq .user $name }}{{ $vhosts = append $vhosts .vhost }}{{ end }}{{ end }}
+{{- range $.facts.workers }}
+  {{- if eq .user $name }}
+    {{- $vhosts = append $vhosts .vhost }}
+  {{- end }}
+{{- end }}
 {{- $vhost := "/" }}
-{{- if and $vhosts (not (has "/" $vhosts)) }}{{ $vhost = sortAlpha $vhosts | first }}{{ end }}
+{{- if and $vhosts (not (has "/" $vhosts)) }}
+  {{- $vhost = sortAlpha $vhosts | first }}
+{{- end }}
 {{- $login := printf "%s:%s" (include "rabbitmq-workers.percentEncoded" .username) (include "rabbitmq-workers.percentEncoded" .password) }}
 {{- $listener := $.facts.listener }}
 {{- /* Uses the same keys as the Cluster Operator's default user, so that service bindings work. */}}

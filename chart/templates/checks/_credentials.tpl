@@ -3,67 +3,79 @@ Reports reserved and duplicate usernames. Two users with one name would overwrit
 password and permissions.
 */}}
 {{- define "rabbitmq-workers.checks.usernames" -}}
-{{- $auth := .Values.broker.auth }}
-{{- $usernames := dict "broker.auth.username" $auth.username "broker.auth.workerUsername" $auth.workerUsername }}
-{{- if .facts.scaler }}{{ $_ := set $usernames "broker.auth.scalerUsername" $auth.scalerUsername }}{{ end }}
-{{- range $key, $user := .Values.users }}
-{{- $_ := set $usernames (print "users." $key) ($user.username | default $key) }}
-{{- if has $key (list "administrator" "worker" "scaler") }}
-- users.{{ $key }} is reserved for a user in broker.auth: choose another name
-{{- end }}
-{{- end }}
+  {{- $auth := .Values.broker.auth }}
+  {{- $usernames := dict "broker.auth.username" $auth.username "broker.auth.workerUsername" $auth.workerUsername }}
+  {{- if .facts.scaler }}
+    {{- $_ := set $usernames "broker.auth.scalerUsername" $auth.scalerUsername }}
+  {{- end }}
+  {{- range $key, $user := .Values.users }}
+    {{- $_ := set $usernames (print "users." $key) ($user.username | default $key) }}
+    {{- if has $key (list "administrator" "worker" "scaler") }}
+      - users.{{ $key }} is reserved for a user in broker.auth: choose another name
+    {{- end }}
+  {{- end }}
 
-{{- $taken := dict }}
-{{- range $path, $name := $usernames }}
-{{- if and (eq $name "guest") (not (contains "loopback_users" $.Values.broker.extraConfig)) }}
-- {{ $path }} is guest, which RabbitMQ only accepts from localhost. Choose another name. If your clients need this one, add `loopback_users = none` to broker.extraConfig, which lets guest log in from anywhere
-{{- end }}
-{{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
-{{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
-{{- if or $login.username (not $login.existingSecret) }}
-{{- with get $taken $name }}
-- {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another name
-{{- end }}
-{{- $_ := set $taken $name $path }}
-{{- end }}
-{{- end }}
+  {{- $taken := dict }}
+  {{- range $path, $name := $usernames }}
+    {{- if and (eq $name "guest") (not (contains "loopback_users" $.Values.broker.extraConfig)) }}
+      - {{ $path }} is guest, which RabbitMQ only accepts from localhost. Choose another name. If
+        your clients need this one, add `loopback_users = none` to broker.extraConfig, which lets
+        guest log in from anywhere
+    {{- end }}
+    {{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
+    {{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
+    {{- if or $login.username (not $login.existingSecret) }}
+      {{- with get $taken $name }}
+        - {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another
+          name
+      {{- end }}
+      {{- $_ := set $taken $name $path }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.secrets" -}}
-{{- $auth := .Values.broker.auth }}
-{{- with $auth.existingSecret }}
-{{- $needed := list "password" "workerPassword" "erlangCookie" }}
-{{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
-{{- range $key := pick $auth.secretKeys "username" "scalerUsername" }}
-{{- $username := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" $auth.existingSecret "key" $key) }}
-{{- if contains ":" $username }}
-- the {{ $key }} in broker.auth.existingSecret is {{ quote $username }}, but the management API ends a username at the first colon: choose a name without one
-{{- end }}
-{{- end }}
-{{- end }}
-{{- range $name, $user := .Values.users }}
-{{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" $ "path" (print "users." $name) "secret" .existingSecret "values" (dict "secretKeys" $keys) "needed" (list "password")) }}
-{{- end }}
-{{- with .Values.broker.definitions }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $ "path" "broker.definitions" "secret" .existingSecret "needed" (list .secretKey)) }}
-{{- end }}
+  {{- $auth := .Values.broker.auth }}
+  {{- with $auth.existingSecret }}
+    {{- $needed := list "password" "workerPassword" "erlangCookie" }}
+    {{- if $.facts.scaler }}
+      {{- $needed = concat $needed (list "scalerUsername" "scalerPassword") }}
+    {{- end }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
+    {{- range $key := pick $auth.secretKeys "username" "scalerUsername" }}
+      {{- $username := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" $auth.existingSecret "key" $key) }}
+      {{- if contains ":" $username }}
+        - the {{ $key }} in broker.auth.existingSecret is {{ quote $username }}, but the management
+          API ends a username at the first colon: choose a name without one
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- range $name, $user := .Values.users }}
+    {{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" $ "path" (print "users." $name) "secret" .existingSecret "values" (dict "secretKeys" $keys) "needed" (list "password")) }}
+  {{- end }}
+  {{- with .Values.broker.definitions }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $ "path" "broker.definitions" "secret" .existingSecret "needed" (list .secretKey)) }}
+  {{- end }}
 {{- end -}}
 
 {{/* Reports a password or cookie that would be ignored, because an existing Secret provides it. */}}
 {{- define "rabbitmq-workers.checks.ignoredPasswords" -}}
-{{- $sections := dict "broker.auth" .Values.broker.auth }}
-{{- range $name, $user := .Values.users }}{{ $_ := set $sections (print "users." $name) $user }}{{ end }}
-{{- range $path, $section := $sections }}
-{{- range $key, $value := pick $section "password" "workerPassword" "scalerPassword" "erlangCookie" }}
-{{- if and $value $section.existingSecret }}
-- {{ $path }}.{{ $key }} and {{ $path }}.existingSecret are both set, but only the Secret would count. Put the value into the Secret {{ $section.existingSecret }} if it isn't there yet, and remove {{ $path }}.{{ $key }}
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- $sections := dict "broker.auth" .Values.broker.auth }}
+  {{- range $name, $user := .Values.users }}
+    {{- $_ := set $sections (print "users." $name) $user }}
+  {{- end }}
+  {{- range $path, $section := $sections }}
+    {{- range $key, $value := pick $section "password" "workerPassword" "scalerPassword" "erlangCookie" }}
+      {{- if and $value $section.existingSecret }}
+        - {{ $path }}.{{ $key }} and {{ $path }}.existingSecret are both set, but only the Secret
+          would count. Put the value into the Secret {{ $section.existingSecret }} if it isn't there
+          yet, and remove {{ $path }}.{{ $key }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -73,26 +85,33 @@ Secret.
 Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
 */}}
 {{- define "rabbitmq-workers.checks.secretKeys" -}}
-{{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
-{{- $present := .data | default dict }}
-{{- $names := dig "values" "secretKeys" dict $ }}
-{{- /*
-Suggest only keys that nothing else uses, so that the error never offers the password as the cookie.
-*/}}
-{{- $unused := keys $present | sortAlpha }}
-{{- range $names }}{{ $unused = without $unused . }}{{ end }}
+  {{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
+    {{- $present := .data | default dict }}
+    {{- $names := dig "values" "secretKeys" dict $ }}
+    {{- /*
+    Suggest only keys that nothing else uses, so that the error never offers the password as the
+    cookie.
+    */}}
+    {{- $unused := keys $present | sortAlpha }}
+    {{- range $names }}
+      {{- $unused = without $unused . }}
+    {{- end }}
 
-{{- range $key := $.needed }}
-{{- $name := dig $key $key $names }}
-{{- if and $name (not (hasKey $present $name)) }}
-- {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key {{ $name }}: add it
-{{- if regexMatch "Password|Cookie" $key }}, with 32 random letters and digits{{ end }}
-{{- if and $names $unused }}, or set {{ $.path }}.secretKeys.{{ $key }} if it has another name there ({{ join ", " $unused }}){{ end }}
-{{- if has $name (list "connection_string" "MQ_URL") }}. It holds the whole URL, as in amqp://USER:PASSWORD@HOST:5672/VHOST, with the password percent-encoded{{ end }}
-{{- if eq $key "ca" }}. For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to ""{{ end }}
-{{- end }}
-{{- end }}
-{{- end }}
+    {{- range $key := $.needed }}
+      {{- $name := dig $key $key $names }}
+      {{- if and $name (not (hasKey $present $name)) }}
+        - {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key
+          {{ $name }}: add it
+        {{- if regexMatch "Password|Cookie" $key }}, with 32 random letters and digits{{ end }}
+        {{- if and $names $unused }}, or set {{ $.path }}.secretKeys.{{ $key }} if it has another
+          name there ({{ join ", " $unused }}){{ end }}
+        {{- if has $name (list "connection_string" "MQ_URL") }}. It holds the whole URL, as in
+          amqp://USER:PASSWORD@HOST:5672/VHOST, with the password percent-encoded{{ end }}
+        {{- if eq $key "ca" }}. For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to
+          ""{{ end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -100,55 +119,68 @@ Reports an upgrade that would change or lose the Erlang cookie. Brokers restart 
 the others would reject a broker with a new cookie.
 */}}
 {{- define "rabbitmq-workers.checks.cookie" -}}
-{{- $auth := .Values.broker.auth }}
-{{- $live := dict }}
-{{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
-{{- if eq .name "secrets" }}{{ $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}{{ end }}
-{{- end }}
-{{- $liveCookie := and $live (include "rabbitmq-workers.lookup.secretValue" $live) }}
+  {{- $auth := .Values.broker.auth }}
+  {{- $live := dict }}
+  {{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
+    {{- if eq .name "secrets" }}
+      {{- $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}
+    {{- end }}
+  {{- end }}
+  {{- $liveCookie := and $live (include "rabbitmq-workers.lookup.secretValue" $live) }}
 
-{{- $secret := and $auth.existingSecret (lookup "v1" "Secret" .Release.Namespace $auth.existingSecret) | default dict }}
-{{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
-{{- $annotations := dig "metadata" "annotations" dict $secret }}
-{{- $isGeneratedSecret := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
+  {{- $secret := and $auth.existingSecret (lookup "v1" "Secret" .Release.Namespace $auth.existingSecret) | default dict }}
+  {{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
+  {{- $annotations := dig "metadata" "annotations" dict $secret }}
+  {{- $isGeneratedSecret := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
 
-{{- if not $liveCookie }}
-{{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
-{{- else if and $auth.existingSecret (not $secret) }}
-{{- /*
-Allow a missing Secret if extraObjects names it: an object there, such as an ExternalSecret, may
-create it.
-*/}}
-{{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret) }}
-{{- if not (include (print .Template.BasePath "/extra-objects.yaml") . | regexMatch $nameField) }}
-- broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
-{{- end }}
-{{- else if and $isGeneratedSecret (ne (get $annotations "helm.sh/resource-policy") "keep") }}
-- broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
-{{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
-{{- /* A single broker has no peers, so its cookie may change. */}}
-{{- else if and $cookie (ne $cookie $liveCookie) }}
-- broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or see docs/operations/runbooks.md#stop-all-brokers
-{{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
-- broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
-{{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
-- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or see docs/operations/runbooks.md#stop-all-brokers
-{{- end }}
+  {{- if not $liveCookie }}
+    {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
+  {{- else if and $auth.existingSecret (not $secret) }}
+    {{- /*
+    Allow a missing Secret if extraObjects names it: an object there, such as an ExternalSecret, may
+    create it.
+    */}}
+    {{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret) }}
+    {{- if not (include (print .Template.BasePath "/extra-objects.yaml") . | regexMatch $nameField) }}
+      - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a
+        broker would stop. Correct the name, or first create that Secret with the cookie in
+        {{ $live.name }}
+    {{- end }}
+  {{- else if and $isGeneratedSecret (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+    - broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which
+      Helm would now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
+  {{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+    {{- /* A single broker has no peers, so its cookie may change. */}}
+  {{- else if and $cookie (ne $cookie $liveCookie) }}
+    - broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the
+      running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret
+      {{ $live.name }}, or see docs/operations/runbooks.md#stop-all-brokers
+  {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
+    - broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret
+      {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to
+      {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
+  {{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
+    - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could
+      not rejoin. Remove the value, or see docs/operations/runbooks.md#stop-all-brokers
+  {{- end }}
 {{- end -}}
 
 {{/* Checks a worker's own login. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.login" -}}
-{{- $users := .root.Values.users }}
-{{- with and .root.facts.hasReconciler .componentValues.user }}
-{{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}
-- {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the worker's credentials. Remove one of them. If the Secret holds other variables, list it in {{ $.path }}.envFrom
-{{- else if not (hasKey $users .) }}
-- {{ $.path }}.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
-{{- end }}
-{{- end }}
-{{- if not (or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom) }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .componentValues.existingSecret "needed" (list "MQ_URL")) }}
-{{- end }}
+  {{- $users := .root.Values.users }}
+  {{- with and .root.facts.hasReconciler .componentValues.user }}
+    {{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}
+      - {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the
+        worker's credentials. Remove one of them. If the Secret holds other variables, list it in
+        {{ $.path }}.envFrom
+    {{- else if not (hasKey $users .) }}
+      - {{ $.path }}.user is {{ . }}, which is not a key of users: add
+        users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
+    {{- end }}
+  {{- end }}
+  {{- if not (or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom) }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .componentValues.existingSecret "needed" (list "MQ_URL")) }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -157,36 +189,45 @@ can't read the source of envFrom, `workers` reports the conflict when it starts.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.secondUrl" -}}
-{{- $env := .componentValues.env }}
-{{- if or .componentValues.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
-{{- /* Nothing to report: the worker doesn't use the chart's URL. */}}
-{{- else if $env.MQ_URL }}
-- {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
-{{- else if and .componentValues.envFrom (not (hasKey $env "MQ_URL")) }}
-{{- $chartUrl := .connection.url }}
-{{- with and (not $chartUrl) .connection.urlFrom }}
-{{- $chartUrl = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
-{{- end }}
+  {{- $env := .componentValues.env }}
+  {{- if or .componentValues.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
+    {{- /* Nothing to report: the worker doesn't use the chart's URL. */}}
+  {{- else if $env.MQ_URL }}
+    - {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use
+      your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
+  {{- else if and .componentValues.envFrom (not (hasKey $env "MQ_URL")) }}
+    {{- $chartUrl := .connection.url }}
+    {{- with and (not $chartUrl) .connection.urlFrom }}
+      {{- $chartUrl = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
+    {{- end }}
 
-{{- range .componentValues.envFrom }}
-{{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
-{{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
-- {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's. To use that address, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret. To ignore it, set {{ $.path }}.env.MQ_URL to ""
-{{- end }}
-{{- end }}
-{{- end }}
+    {{- range .componentValues.envFrom }}
+      {{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
+      {{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
+        - {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has
+          another address than the chart's. To use that address, name a Secret with the key MQ_URL
+          in {{ $.path }}.existingSecret. To ignore it, set {{ $.path }}.env.MQ_URL to ""
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/* Reports a permission that RabbitMQ would refuse with pattern_too_long, after the pods have changed. */}}
 {{- define "rabbitmq-workers.checks.permissions" -}}
-{{- range $role, $vhosts := .facts.permissions }}
-{{- range $vhost, $patterns := $vhosts }}
-{{- range $permission, $pattern := $patterns }}
-{{- if gt (len $pattern) 1024 }}
-{{- $isShared := eq $role "worker" }}
-- {{ $isShared | ternary "the workers' shared user" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024. Give each worker its own `user`. If that isn't enough, put a short pattern, such as ^orders\., in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}. The user gets that permission for every name that matches. See docs/guides/chart/resources.md#many-queues
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- range $role, $vhosts := .facts.permissions }}
+    {{- range $vhost, $patterns := $vhosts }}
+      {{- range $permission, $pattern := $patterns }}
+        {{- if gt (len $pattern) 1024 }}
+          {{- $isShared := eq $role "worker" }}
+          - {{ $isShared | ternary "the workers' shared user" (print "users." $role) }} needs a
+            {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and
+            exchanges, but RabbitMQ allows 1024. Give each worker its own `user`. If that isn't
+            enough, put a short pattern, such as ^orders\., in
+            users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}.
+            The user gets that permission for every name that matches. See
+            docs/guides/chart/resources.md#many-queues
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}

@@ -20,24 +20,30 @@ connectTimeoutSeconds: 10
 
 {{/* Reports values that conflict with a worker's `framework` setting. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
-{{- if .hasFramework }}
-{{- range $key, $words := pick .componentValues "command" "args" "ports" }}
-{{- if $words }}
-- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image. To run your own program, set {{ $.path }}.framework to none. See docs/getting-started/own-images.md
-{{- end }}
-{{- end }}
-{{- else }}
-{{- if or (not .hasImage) (and (eq (base .componentValues.image.repository) "rabbitmq-workers") (not (or .componentValues.command .componentValues.args))) }}
-- {{ $.path }}.framework is none, but the worker has no custom image. Set {{ $.path }}.image.repository and {{ $.path }}.image.tag. To turn the worker off, set {{ $.path }}.enabled to false
-{{- end }}
-{{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
-{{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
-- {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add httpGet, exec, tcpSocket or grpc
-{{- end }}
-{{- end }}
-{{- include "rabbitmq-workers.checks.unreadOptions" . }}
-{{- if not .componentValues.existingSecret }}{{ include "rabbitmq-workers.checks.wholeUrl" . }}{{ end }}
-{{- end }}
+  {{- if .hasFramework }}
+    {{- range $key, $words := pick .componentValues "command" "args" "ports" }}
+      {{- if $words }}
+        - {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image. To run your
+          own program, set {{ $.path }}.framework to none. See docs/getting-started/own-images.md
+      {{- end }}
+    {{- end }}
+  {{- else }}
+    {{- if or (not .hasImage) (and (eq (base .componentValues.image.repository) "rabbitmq-workers") (not (or .componentValues.command .componentValues.args))) }}
+      - {{ $.path }}.framework is none, but the worker has no custom image. Set
+        {{ $.path }}.image.repository and {{ $.path }}.image.tag. To turn the worker off, set
+        {{ $.path }}.enabled to false
+    {{- end }}
+    {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
+      {{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
+        - {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add
+          httpGet, exec, tcpSocket or grpc
+      {{- end }}
+    {{- end }}
+    {{- include "rabbitmq-workers.checks.unreadOptions" . }}
+    {{- if not .componentValues.existingSecret }}
+      {{- include "rabbitmq-workers.checks.wholeUrl" . }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -46,25 +52,26 @@ workerDefaults or `queues` is fine as long as another worker reads it.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.unreadOptions" -}}
-{{- $paths := list }}
-{{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
-{{- if not (kindIs "invalid" (index $.own $key)) }}
-{{- $paths = append $paths (print $.path "." $key) }}
-{{- else if and (not $.root.facts.frameworkWorkers) (ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default)) }}
-{{- $paths = append $paths (print "workerDefaults." $key) }}
-{{- end }}
-{{- range $queue := eq $.role "consumer" | ternary $.queues list }}
-{{- if and (hasKey (dig $queue dict $.root.Values.queues) $key) (not (hasKey $.root.facts.consumers $queue)) }}
-{{- $paths = append $paths (printf "queues.%s.%s" $queue $key) }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- range $paths }}
-- {{ . }} is set, but a worker with framework none doesn't read it: remove it, and
-{{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's deliveryLimit. See docs/guides/chart/clients.md
-{{- else }} configure your program with env or args
-{{- end }}
-{{- end }}
+  {{- $paths := list }}
+  {{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
+    {{- if not (kindIs "invalid" (index $.own $key)) }}
+      {{- $paths = append $paths (print $.path "." $key) }}
+    {{- else if and (not $.root.facts.frameworkWorkers) (ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default)) }}
+      {{- $paths = append $paths (print "workerDefaults." $key) }}
+    {{- end }}
+    {{- range $queue := eq $.role "consumer" | ternary $.queues list }}
+      {{- if and (hasKey (dig $queue dict $.root.Values.queues) $key) (not (hasKey $.root.facts.consumers $queue)) }}
+        {{- $paths = append $paths (printf "queues.%s.%s" $queue $key) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- range $paths }}
+    - {{ . }} is set, but a worker with framework none doesn't read it: remove it, and
+    {{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's
+      deliveryLimit. See docs/guides/chart/clients.md
+    {{- else }} configure your program with env or args
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -73,19 +80,24 @@ in it. Kubernetes could join a URL from variables, but can't percent-encode a pa
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.wholeUrl" -}}
-{{- $values := .root.Values }}
-{{- if and $values.broker.enabled (not .componentValues.user) }}
-- {{ $.path }}.framework is none, so the worker needs its own user. Add `users: {app: {}}` and set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
-{{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
-- {{ $.path }}.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in {{ $.path }}.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url
-{{- end }}
+  {{- $values := .root.Values }}
+  {{- if and $values.broker.enabled (not .componentValues.user) }}
+    - {{ $.path }}.framework is none, so the worker needs its own user. Add `users: {app: {}}` and
+      set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
+  {{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
+    - {{ $.path }}.framework is none, so it needs the whole URL, but externalBroker.url has no
+      password: name a Secret with MQ_URL in {{ $.path }}.existingSecret, or add that key to
+      externalBroker.existingSecret and remove externalBroker.url
+  {{- end }}
 
-{{- with dig .user "existingSecret" "" $values.users }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $.root "path" (print "users." $.user) "secret" . "needed" (list "connection_string")) }}
-{{- range $.root.facts.workers }}
-{{- if and (not .hasFramework) (eq .user $.user) (lt .vhost $.vhost) }}
-- {{ $.path }}.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but users.{{ .user }}.existingSecret has one connection_string: add a user for each virtual host
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- with dig .user "existingSecret" "" $values.users }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $.root "path" (print "users." $.user) "secret" . "needed" (list "connection_string")) }}
+    {{- range $.root.facts.workers }}
+      {{- if and (not .hasFramework) (eq .user $.user) (lt .vhost $.vhost) }}
+        - {{ $.path }}.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but
+          users.{{ .user }}.existingSecret has one connection_string: add a user for each virtual
+          host
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}

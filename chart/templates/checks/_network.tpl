@@ -1,98 +1,120 @@
 {{/* Reports a source of certificates that lacks its settings, or that would ignore those of another source. */}}
 {{- define "rabbitmq-workers.checks.tlsSource" -}}
-{{- $tls := .Values.broker.tls }}
-{{- $issuer := $tls.certManager.issuerRef.name }}
-{{- if not $tls.enabled }}
-{{- /* Nothing to report: a warning says that the other values have no effect. */}}
-{{- else if and (ne $tls.source "existingSecret") (or $tls.existingSecret $tls.existingClientSecret) }}
-{{- $key := empty $tls.existingSecret | ternary "existingClientSecret" "existingSecret" }}
-- broker.tls.{{ $key }} is set, but broker.tls.source is {{ $tls.source }}. To use your Secret, set broker.tls.source to existingSecret. To keep the source {{ $tls.source }}, remove broker.tls.{{ $key }}
-{{- else if and (eq $tls.source "existingSecret") (not $tls.existingSecret) }}
-- broker.tls.source is existingSecret, but broker.tls.existingSecret is empty. Set it to the name of the Secret with the broker's certificate
-{{- else if and (eq $tls.source "certManager") (not $issuer) }}
-- broker.tls.source is certManager, but broker.tls.certManager.issuerRef.name is empty. Set it to the name of the cert-manager issuer that signs the broker's certificate
-{{- else if and (eq $tls.source "generated") $issuer }}
-- broker.tls.certManager.issuerRef.name is set, but broker.tls.source is generated. To use that issuer, set broker.tls.source to certManager
-{{- end }}
+  {{- $tls := .Values.broker.tls }}
+  {{- $issuer := $tls.certManager.issuerRef.name }}
+  {{- if not $tls.enabled }}
+    {{- /* Nothing to report: a warning says that the other values have no effect. */}}
+  {{- else if and (ne $tls.source "existingSecret") (or $tls.existingSecret $tls.existingClientSecret) }}
+    {{- $key := empty $tls.existingSecret | ternary "existingClientSecret" "existingSecret" }}
+    - broker.tls.{{ $key }} is set, but broker.tls.source is {{ $tls.source }}. To use your Secret,
+      set broker.tls.source to existingSecret. To keep the source {{ $tls.source }}, remove
+      broker.tls.{{ $key }}
+  {{- else if and (eq $tls.source "existingSecret") (not $tls.existingSecret) }}
+    - broker.tls.source is existingSecret, but broker.tls.existingSecret is empty. Set it to the
+      name of the Secret with the broker's certificate
+  {{- else if and (eq $tls.source "certManager") (not $issuer) }}
+    - broker.tls.source is certManager, but broker.tls.certManager.issuerRef.name is empty. Set it
+      to the name of the cert-manager issuer that signs the broker's certificate
+  {{- else if and (eq $tls.source "generated") $issuer }}
+    - broker.tls.certManager.issuerRef.name is set, but broker.tls.source is generated. To use that
+      issuer, set broker.tls.source to certManager
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.tls" -}}
-{{- $tls := .Values.broker.tls }}
-{{- if and $tls.enabled (eq $tls.source "existingSecret") }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" . "path" "broker.tls" "secret" $tls.existingSecret "values" $tls "needed" (list "certificate" "key" "ca")) }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" . "path" "broker.tls" "field" "existingClientSecret" "secret" $tls.existingClientSecret "values" $tls "needed" (list "certificate" "key")) }}
-{{- range $key := list "verifyClients" "interNode" }}
-{{- if and (get $tls $key) (not $tls.secretKeys.ca) }}
-- broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty, and verifying certificates needs a CA. Add the CA's certificate to your Secret, and name its key in broker.tls.secretKeys.ca. Or set broker.tls.{{ $key }} to false, which {{ eq $key "interNode" | ternary "leaves the traffic between brokers unencrypted" "lets clients connect without a certificate" }}
-{{- end }}
-{{- end }}
-{{- if and $tls.verifyClients (not $tls.existingClientSecret) .facts.workers }}
-- broker.tls.verifyClients is true, but broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate
-{{- end }}
-{{- end }}
+  {{- $tls := .Values.broker.tls }}
+  {{- if and $tls.enabled (eq $tls.source "existingSecret") }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" . "path" "broker.tls" "secret" $tls.existingSecret "values" $tls "needed" (list "certificate" "key" "ca")) }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" . "path" "broker.tls" "field" "existingClientSecret" "secret" $tls.existingClientSecret "values" $tls "needed" (list "certificate" "key")) }}
+    {{- range $key := list "verifyClients" "interNode" }}
+      {{- if and (get $tls $key) (not $tls.secretKeys.ca) }}
+        - broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty, and verifying
+          certificates needs a CA. Add the CA's certificate to your Secret, and name its key in
+          broker.tls.secretKeys.ca. Or set broker.tls.{{ $key }} to false, which
+          {{ eq $key "interNode" | ternary "leaves the traffic between brokers unencrypted" "lets clients connect without a certificate" }}
+      {{- end }}
+    {{- end }}
+    {{- if and $tls.verifyClients (not $tls.existingClientSecret) .facts.workers }}
+      - broker.tls.verifyClients is true, but broker.tls.existingClientSecret is empty: name the
+        Secret with the workers' certificate
+    {{- end }}
+  {{- end }}
 
-{{- /*
-Refuse to turn TLS between running brokers on or off. They restart one at a time, and the first to
-switch could not rejoin the others, so the upgrade would hang.
-*/}}
-{{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
-{{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
-{{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
-{{- $isWanted := and $tls.enabled $tls.interNode }}
-{{- if and $isWanted (not $isEncrypted) }}
-- broker.tls.interNode is true, but the running brokers do not use TLS between them, and a cluster cannot mix the two. To encrypt that traffic, follow docs/operations/runbooks.md#stop-all-brokers. To leave it unencrypted, set broker.tls.interNode to false
-{{- else if and $isEncrypted (not $isWanted) }}
-- broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot mix the two. Keep it on, or see docs/operations/runbooks.md#stop-all-brokers
-{{- end }}
-{{- end }}
+  {{- /*
+  Refuse to turn TLS between running brokers on or off. They restart one at a time, and the first to
+  switch could not rejoin the others, so the upgrade would hang.
+  */}}
+  {{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+    {{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
+    {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
+    {{- $isWanted := and $tls.enabled $tls.interNode }}
+    {{- if and $isWanted (not $isEncrypted) }}
+      - broker.tls.interNode is true, but the running brokers do not use TLS between them, and a
+        cluster cannot mix the two. To encrypt that traffic, follow
+        docs/operations/runbooks.md#stop-all-brokers. To leave it unencrypted, set
+        broker.tls.interNode to false
+    {{- else if and $isEncrypted (not $isWanted) }}
+      - broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot
+        mix the two. Keep it on, or see docs/operations/runbooks.md#stop-all-brokers
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/* Checks the broker's ports and Service. */}}
 {{- define "rabbitmq-workers.checks.ports" -}}
-{{- $names := dict "epmd" "4369" "distribution" "25672" }}
-{{- range .facts.ports }}
-{{- if hasKey $names .name }}
-- broker.extraPorts has {{ .name }}, which is already a port name: choose another name
-{{- else if has (toString .number) (values $names) }}
-- broker.extraPorts has {{ .name }} with {{ .number }}, which is already in use: choose another port
-{{- end }}
-{{- $_ := set $names .name (toString .number) }}
-{{- end }}
+  {{- $names := dict "epmd" "4369" "distribution" "25672" }}
+  {{- range .facts.ports }}
+    {{- if hasKey $names .name }}
+      - broker.extraPorts has {{ .name }}, which is already a port name: choose another name
+    {{- else if has (toString .number) (values $names) }}
+      - broker.extraPorts has {{ .name }} with {{ .number }}, which is already in use: choose
+        another port
+    {{- end }}
+    {{- $_ := set $names .name (toString .number) }}
+  {{- end }}
 
-{{- $service := .Values.broker.service }}
-{{- $clientPorts := omit $names "epmd" "distribution" | keys | sortAlpha }}
-{{- if has $service.alias (list .facts.broker .facts.clientService.name (printf "%s-nodes" .facts.broker)) }}
-- broker.service.alias is {{ $service.alias }}, but the release already has a Service of that name: remove the alias
-{{- end }}
-{{- range $service.ports }}
-{{- if and (not $.Values.broker.tls.enabled) (has . (list "amqps" "management-tls" "metrics-tls")) }}
-- broker.service.ports has {{ . }}, but TLS is off. To get that port, set broker.tls.enabled to true
-{{- else if not (has . $clientPorts) }}
-- broker.service.ports has {{ . }}, but the broker has no such port: use one of {{ join ", " $clientPorts }}
-{{- end }}
-{{- end }}
-{{- range $name, $_ := $service.nodePorts }}
-{{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
-- broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to broker.extraPorts
-{{- else if and $service.ports (not (has $name $service.ports)) }}
-- broker.service.nodePorts has {{ $name }}, but broker.service.ports does not. Remove the node port, unless you want to expose {{ $name }} too. In that case, add it to broker.service.ports
-{{- end }}
-{{- end }}
+  {{- $service := .Values.broker.service }}
+  {{- $clientPorts := omit $names "epmd" "distribution" | keys | sortAlpha }}
+  {{- if has $service.alias (list .facts.broker .facts.clientService.name (printf "%s-nodes" .facts.broker)) }}
+    - broker.service.alias is {{ $service.alias }}, but the release already has a Service of that
+      name: remove the alias
+  {{- end }}
+  {{- range $service.ports }}
+    {{- if and (not $.Values.broker.tls.enabled) (has . (list "amqps" "management-tls" "metrics-tls")) }}
+      - broker.service.ports has {{ . }}, but TLS is off. To get that port, set broker.tls.enabled
+        to true
+    {{- else if not (has . $clientPorts) }}
+      - broker.service.ports has {{ . }}, but the broker has no such port: use one of
+        {{ join ", " $clientPorts }}
+    {{- end }}
+  {{- end }}
+  {{- range $name, $_ := $service.nodePorts }}
+    {{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
+      - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to
+        broker.extraPorts
+    {{- else if and $service.ports (not (has $name $service.ports)) }}
+      - broker.service.nodePorts has {{ $name }}, but broker.service.ports does not. Remove the node
+        port, unless you want to expose {{ $name }} too. In that case, add it to
+        broker.service.ports
+    {{- end }}
+  {{- end }}
 
-{{- /*
-Setting or clearing broker.service.ports moves external clients to another Service. Refuse that,
-because a load balancer's address and node ports can't move with them.
-*/}}
-{{- if ne $service.type "ClusterIP" }}
-{{- $new := .facts.clientService.name }}
-{{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}
-{{- $liveType := lookup "v1" "Service" .Release.Namespace $old | dig "spec" "type" "ClusterIP" }}
-{{- if ne $liveType "ClusterIP" }}
-- broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }} would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address. Undo this change, or see docs/operations/runbooks.md#replace-the-external-service
-{{- end }}
-{{- end }}
+  {{- /*
+  Setting or clearing broker.service.ports moves external clients to another Service. Refuse that,
+  because a load balancer's address and node ports can't move with them.
+  */}}
+  {{- if ne $service.type "ClusterIP" }}
+    {{- $new := .facts.clientService.name }}
+    {{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}
+    {{- $liveType := lookup "v1" "Service" .Release.Namespace $old | dig "spec" "type" "ClusterIP" }}
+    {{- if ne $liveType "ClusterIP" }}
+      - broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }}
+        would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address.
+        Undo this change, or see docs/operations/runbooks.md#replace-the-external-service
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -100,70 +122,91 @@ Reports settings that the Service's type doesn't have. The schema could only dem
 and a user who obeyed would expose the broker.
 */}}
 {{- define "rabbitmq-workers.checks.serviceType" -}}
-{{- $service := .Values.broker.service }}
-{{- $unused := eq $service.type "LoadBalancer" | ternary dict (pick $service "loadBalancerClass" "loadBalancerSourceRanges") }}
-{{- if eq $service.type "ClusterIP" }}
-{{- $unused = merge $unused (pick $service "ports" "nodePorts") (dict "externalTrafficPolicy" (eq $service.externalTrafficPolicy "Local")) }}
-{{- end }}
-{{- range $key, $isSet := $unused }}
-{{- if $isSet }}
-- broker.service.{{ $key }} is set, but has no effect while broker.service.type is {{ $service.type }}. Remove broker.service.{{ $key }}.
-{{- if eq $service.type "ClusterIP" }} Change the type only if you want to expose the broker outside the cluster
-{{- else }} A NodePort Service accepts clients from any address, so to restrict their addresses, use the type LoadBalancer instead
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- $service := .Values.broker.service }}
+  {{- $unused := eq $service.type "LoadBalancer" | ternary dict (pick $service "loadBalancerClass" "loadBalancerSourceRanges") }}
+  {{- if eq $service.type "ClusterIP" }}
+    {{- $unused = merge $unused (pick $service "ports" "nodePorts") (dict "externalTrafficPolicy" (eq $service.externalTrafficPolicy "Local")) }}
+  {{- end }}
+  {{- range $key, $isSet := $unused }}
+    {{- if $isSet }}
+      - broker.service.{{ $key }} is set, but has no effect while broker.service.type is
+        {{ $service.type }}. Remove broker.service.{{ $key }}.
+      {{- if eq $service.type "ClusterIP" }} Change the type only if you want to expose the broker
+        outside the cluster
+      {{- else }} A NodePort Service accepts clients from any address, so to restrict their
+        addresses, use the type LoadBalancer instead
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/* Reports clients that the NetworkPolicies would block. */}}
 {{- define "rabbitmq-workers.checks.networkPolicy" -}}
-{{- $values := .Values -}}
-{{- $broker := .Values.broker -}}
-{{- with $values.networkPolicy }}
-{{- if .enabled }}
-{{- $scrapers := list }}
-{{- range $kind := list "serviceMonitor" "podMonitor" }}
-{{- if (get $values.monitoring $kind).enabled }}{{ $scrapers = append $scrapers (printf "monitoring.%s.enabled" $kind) }}{{ end }}
-{{- end }}
-{{- if and $scrapers (not .from.metrics) }}
-- networkPolicy.enabled and {{ join ", " $scrapers }} are true, but networkPolicy.from.metrics is empty, so Prometheus would be blocked. Add Prometheus to that list
-{{- end }}
+  {{- $values := .Values -}}
+  {{- $broker := .Values.broker -}}
+  {{- with $values.networkPolicy }}
+    {{- if .enabled }}
+      {{- $scrapers := list }}
+      {{- range $kind := list "serviceMonitor" "podMonitor" }}
+        {{- if (get $values.monitoring $kind).enabled }}
+          {{- $scrapers = append $scrapers (printf "monitoring.%s.enabled" $kind) }}
+        {{- end }}
+      {{- end }}
+      {{- if and $scrapers (not .from.metrics) }}
+        - networkPolicy.enabled and {{ join ", " $scrapers }} are true, but
+          networkPolicy.from.metrics is empty, so Prometheus would be blocked. Add Prometheus to
+          that list
+      {{- end }}
 
-{{- if $broker.enabled }}
-{{- $clients := list }}
-{{- range $kind := list "ingress" "httpRoute" }}
-{{- if (get $values $kind).enabled }}{{ $clients = append $clients (printf "%s.enabled is true" $kind) }}{{ end }}
-{{- end }}
-{{- range $worker := $.facts.workers }}
-{{- with .componentValues.autoscaling }}
-{{- if and (eq .type "keda") (not .keda.managementUrl) }}{{ $clients = append $clients (printf "%s.autoscaling.type is keda" $worker.path) }}{{ end }}
-{{- end }}
-{{- end }}
-{{- if and $clients (not .from.management) }}
-- networkPolicy.enabled is true, {{ join ", " $clients }}, but networkPolicy.from.management is empty, so clients of the management API would be blocked. Add them to that list
-{{- end }}
-{{- if and $broker.extraPorts (not .from.extraPorts) }}
-- networkPolicy.enabled is true, broker.extraPorts has {{ (first $broker.extraPorts).name }}, but networkPolicy.from.extraPorts is empty, so clients of that port would be blocked. Add them to that list
-{{- end }}
-{{- if not (or (eq $broker.service.type "ClusterIP") .from.amqp .from.management .from.metrics .from.extraPorts) }}
-- networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external clients would be blocked. Add their addresses to the list for the port that they use
-{{- end }}
-{{- else }}
-{{- with regexFind "^[^@]*$" $values.externalBroker.management.url }}
-{{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
-{{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
-- networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of externalBroker.management.url: the reconciler would be blocked. Add the port
-{{- end }}
-{{- end }}
-{{- $ports := toStrings .externalBroker.ports }}
-{{- range $.facts.externalPorts }}
-{{- if not (has . $ports) }}
-- networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }}, {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the workers would be blocked. Add the port
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
+      {{- if $broker.enabled }}
+        {{- $clients := list }}
+        {{- range $kind := list "ingress" "httpRoute" }}
+          {{- if (get $values $kind).enabled }}
+            {{- $clients = append $clients (printf "%s.enabled is true" $kind) }}
+          {{- end }}
+        {{- end }}
+        {{- range $worker := $.facts.workers }}
+          {{- with .componentValues.autoscaling }}
+            {{- if and (eq .type "keda") (not .keda.managementUrl) }}
+              {{- $clients = append $clients (printf "%s.autoscaling.type is keda" $worker.path) }}
+            {{- end }}
+          {{- end }}
+        {{- end }}
+        {{- if and $clients (not .from.management) }}
+          - networkPolicy.enabled is true, {{ join ", " $clients }}, but
+            networkPolicy.from.management is empty, so clients of the management API would be
+            blocked. Add them to that list
+        {{- end }}
+        {{- if and $broker.extraPorts (not .from.extraPorts) }}
+          - networkPolicy.enabled is true, broker.extraPorts has
+            {{ (first $broker.extraPorts).name }}, but networkPolicy.from.extraPorts is empty, so
+            clients of that port would be blocked. Add them to that list
+        {{- end }}
+        {{- if not (or (eq $broker.service.type "ClusterIP") .from.amqp .from.management .from.metrics .from.extraPorts) }}
+          - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but
+            networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external
+            clients would be blocked. Add their addresses to the list for the port that they use
+        {{- end }}
+      {{- else }}
+        {{- with regexFind "^[^@]*$" $values.externalBroker.management.url }}
+          {{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
+          {{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
+            - networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of
+              externalBroker.management.url: the reconciler would be blocked. Add the port
+          {{- end }}
+        {{- end }}
+        {{- $ports := toStrings .externalBroker.ports }}
+        {{- range $.facts.externalPorts }}
+          {{- if not (has . $ports) }}
+            - networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }},
+              {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of
+              externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the
+              workers would be blocked. Add the port
+          {{- end }}
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -171,11 +214,13 @@ Reports pods that would have no DNS server, which Kubernetes refuses without nam
 reports pods that would use their node's DNS server, which doesn't know the brokers' names.
 */}}
 {{- define "rabbitmq-workers.checks.dnsPolicy" -}}
-{{- range append .facts.workers (dict "path" "broker" "componentValues" .Values.broker) }}
-{{- if and (eq .componentValues.dnsPolicy "None") (not .componentValues.dnsConfig.nameservers) }}
-- {{ .path }}.dnsPolicy is None, so its pods have no DNS server: set {{ .path }}.dnsConfig.nameservers
-{{- else if and $.Values.broker.enabled .componentValues.extraPodSpec.hostNetwork (has .componentValues.dnsPolicy (list "" "ClusterFirst")) }}
-- {{ .path }}.extraPodSpec.hostNetwork is true, so its pods could not resolve the brokers' names. Set {{ .path }}.dnsPolicy to ClusterFirstWithHostNet
-{{- end }}
-{{- end }}
+  {{- range append .facts.workers (dict "path" "broker" "componentValues" .Values.broker) }}
+    {{- if and (eq .componentValues.dnsPolicy "None") (not .componentValues.dnsConfig.nameservers) }}
+      - {{ .path }}.dnsPolicy is None, so its pods have no DNS server: set
+        {{ .path }}.dnsConfig.nameservers
+    {{- else if and $.Values.broker.enabled .componentValues.extraPodSpec.hostNetwork (has .componentValues.dnsPolicy (list "" "ClusterFirst")) }}
+      - {{ .path }}.extraPodSpec.hostNetwork is true, so its pods could not resolve the brokers'
+        names. Set {{ .path }}.dnsPolicy to ClusterFirstWithHostNet
+    {{- end }}
+  {{- end }}
 {{- end -}}

@@ -4,24 +4,28 @@ Helm would print "<nil>" or nothing for their fields, and that could become a pa
 this check before any template is evaluated, because Helm's own error would print the whole value.
 */}}
 {{- define "rabbitmq-workers.checks.templates" -}}
-{{- $sections := pick .Values "broker" "workerDefaults" "producer" "consumer" }}
-{{- range $name, $worker := .Values.workers }}{{ $_ := set $sections (print "workers." $name) $worker }}{{ end }}
-{{- $lists := pick .Values "extraObjects" }}
-{{- range $path, $section := $sections }}
-{{- range $key, $list := pick $section "extraContainers" "extraInitContainers" "extraVolumes" "extraVolumeMounts" }}
-{{- $_ := set $lists (print $path "." $key) $list }}
-{{- end }}
-{{- end }}
+  {{- $sections := pick .Values "broker" "workerDefaults" "producer" "consumer" }}
+  {{- range $name, $worker := .Values.workers }}
+    {{- $_ := set $sections (print "workers." $name) $worker }}
+  {{- end }}
+  {{- $lists := pick .Values "extraObjects" }}
+  {{- range $path, $section := $sections }}
+    {{- range $key, $list := pick $section "extraContainers" "extraInitContainers" "extraVolumes" "extraVolumeMounts" }}
+      {{- $_ := set $lists (print $path "." $key) $list }}
+    {{- end }}
+  {{- end }}
 
-{{- range $path, $list := $lists }}
-{{- range $index, $item := $list }}
-{{- range include "rabbitmq-workers.templateInputs" (kindIs "string" $item | ternary $item (toYaml $item)) | splitList "," | compact | uniq }}
-{{- if not (hasKey $ (trimPrefix "." .)) }}
-- {{ $path }}[{{ $index }}] has a template that reads {{ . }} instead of a field such as .Values or .Release: if it is for another program, escape each whole expression, as in {{ printf "{{`{{ %s }}`}}" . }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- range $path, $list := $lists }}
+    {{- range $index, $item := $list }}
+      {{- range include "rabbitmq-workers.templateInputs" (kindIs "string" $item | ternary $item (toYaml $item)) | splitList "," | compact | uniq }}
+        {{- if not (hasKey $ (trimPrefix "." .)) }}
+          - {{ $path }}[{{ $index }}] has a template that reads {{ . }} instead of a field such as
+            .Values or .Release: if it is for another program, escape each whole expression, as in
+            {{ printf "{{`{{ %s }}`}}" . }}
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -32,25 +36,25 @@ is something else.
 Usage: TEXT
 */}}
 {{- define "rabbitmq-workers.templateInputs" -}}
-{{- $literal := "(?s:\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|/\\*.*?\\*/)" -}}
-{{- $depth := 0 -}}
-{{- range regexFindAll (printf `(?s)\{\{(?:%s|.)*?\}\}` $literal) . -1 -}}
-{{- $action := regexReplaceAll `(?:index|get)\s+\.\s+"([A-Za-z_]\w*)"` . ".${1}" -}}
-{{- /* Put any other key in angle brackets, so that it isn't removed with the strings. */ -}}
-{{- $action = regexReplaceAll `(?:index|get)\s+\.\s+"([^"]+)"` $action "<${1}>" -}}
-{{- $action = regexReplaceAll $literal $action "" -}}
-{{- if not $depth -}}
-{{- range regexFindAll `<.+?>` $action -1 }},index . {{ trimAll "<>" . | quote }}{{ end -}}
-{{- range regexFindAll `[^\w)<]\.[A-Za-z_]\w*` $action -1 }},.{{ splitList "." . | last }}{{ end -}}
-{{- if not (contains ":=" $) }},{{ regexFind `\$\w+` $action }}{{ end -}}
-{{- if regexMatch `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` $action }},.{{ end -}}
-{{- end -}}
+  {{- $literal := "(?s:\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|/\\*.*?\\*/)" -}}
+  {{- $depth := 0 -}}
+  {{- range regexFindAll (printf `(?s)\{\{(?:%s|.)*?\}\}` $literal) . -1 -}}
+    {{- $action := regexReplaceAll `(?:index|get)\s+\.\s+"([A-Za-z_]\w*)"` . ".${1}" -}}
+    {{- /* Put any other key in angle brackets, so that it isn't removed with the strings. */ -}}
+    {{- $action = regexReplaceAll `(?:index|get)\s+\.\s+"([^"]+)"` $action "<${1}>" -}}
+    {{- $action = regexReplaceAll $literal $action "" -}}
+    {{- if not $depth -}}
+      {{- range regexFindAll `<.+?>` $action -1 }},index . {{ trimAll "<>" . | quote }}{{ end -}}
+      {{- range regexFindAll `[^\w)<]\.[A-Za-z_]\w*` $action -1 }},.{{ splitList "." . | last }}{{ end -}}
+      {{- if not (contains ":=" $) }},{{ regexFind `\$\w+` $action }}{{ end -}}
+      {{- if regexMatch `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` $action }},.{{ end -}}
+    {{- end -}}
 
-{{- $opening := eq $depth 0 | ternary "with|range|define|block" "with|range|block|if" -}}
-{{- if regexMatch (printf `^\{\{-?\s*(%s)\b` $opening) $action -}}
-{{- $depth = add1 $depth -}}
-{{- else if and $depth (regexMatch `^\{\{-?\s*end\b` $action) -}}
-{{- $depth = sub $depth 1 -}}
-{{- end -}}
-{{- end -}}
+    {{- $opening := eq $depth 0 | ternary "with|range|define|block" "with|range|block|if" -}}
+    {{- if regexMatch (printf `^\{\{-?\s*(%s)\b` $opening) $action -}}
+      {{- $depth = add1 $depth -}}
+    {{- else if and $depth (regexMatch `^\{\{-?\s*end\b` $action) -}}
+      {{- $depth = sub $depth 1 -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}

@@ -1,76 +1,100 @@
-{{/* Warnings for NOTES.txt and `doctor`, one per line: about values that can lose messages, or that don't do what they seem to. */}}
+{{/*
+Warnings for NOTES.txt and `doctor`, one per line: about values that can lose messages, or that
+don't do what they seem to.
+*/}}
 {{- define "rabbitmq-workers.warnings" -}}
-{{- if .Values.broker.enabled }}
-{{- include "rabbitmq-workers.warnings.broker" . }}
-{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.policies" .) "more" "WARNING: and %d more about policies.") }}
-{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.users" .) "more" "WARNING: and %d more about users.") }}
-{{- end }}
-{{- if .facts.hasReconciler }}
-{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.queues" .) "more" "WARNING: and %d more about queues.") }}
-{{- end }}
-{{- include "rabbitmq-workers.warnings.workers" . }}
+  {{- if .Values.broker.enabled }}
+    {{- include "rabbitmq-workers.warnings.broker" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.policies" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about policies.") }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.users" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about users.") }}
+  {{- end }}
+  {{- if .facts.hasReconciler }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.queues" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about queues.") }}
+  {{- end }}
+  {{- include "rabbitmq-workers.warnings.workers" . | include "rabbitmq-workers.unwrap" }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.warnings.broker" -}}
-{{- with .Values.broker }}
-{{- if not .persistence.enabled }}
-WARNING: broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.
-{{- else if and (eq .persistence.retentionPolicy.whenDeleted "Delete") (not .persistence.existingClaim) }}
-WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.
-{{- end }}
-{{- if .persistence.restoreFrom }}
-WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted PersistentVolumeClaim from that old backup. Remove it once the brokers run.
-{{- end }}
-{{- if eq $.facts.replicas 1 }}
-WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.
-{{- end }}
-{{- if and .upgradeGuard.enabled (not $.facts.version) }}
-WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
-{{- end }}
-{{- with regexReplaceAll `(?m)^\s*%.*` .advancedConfig "" | regexFind `\{\s*\w*(password|passphrase|secret|secret_key|_pass|_token)\s*,\s*<*"` }}
-WARNING: broker.advancedConfig has {{ regexFind `\w+` . }} in plain text, visible to anyone who can read ConfigMaps. If rabbitmq.conf has that setting, set it to `$(NAME)` in broker.extraConfig, and broker.env.NAME to a `secretKeyRef`.
-{{- end }}
+  {{- with .Values.broker }}
+    {{- if not .persistence.enabled }}
+      WARNING: broker.persistence.enabled is false: a broker loses its messages whenever its pod is
+        replaced.
+    {{- else if and (eq .persistence.retentionPolicy.whenDeleted "Delete") (not .persistence.existingClaim) }}
+      WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all
+        messages.
+    {{- end }}
+    {{- if .persistence.restoreFrom }}
+      WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted
+        PersistentVolumeClaim from that old backup. Remove it once the brokers run.
+    {{- end }}
+    {{- if eq $.facts.replicas 1 }}
+      WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate
+        one failure.
+    {{- end }}
+    {{- if and .upgradeGuard.enabled (not $.facts.version) }}
+      WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag
+        {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
+    {{- end }}
+    {{- with regexReplaceAll `(?m)^\s*%.*` .advancedConfig "" | regexFind `\{\s*\w*(password|passphrase|secret|secret_key|_pass|_token)\s*,\s*<*"` }}
+      WARNING: broker.advancedConfig has {{ regexFind `\w+` . }} in plain text, visible to anyone
+        who can read ConfigMaps. If rabbitmq.conf has that setting, set it to `$(NAME)` in
+        broker.extraConfig, and broker.env.NAME to a `secretKeyRef`.
+    {{- end }}
 
-{{- if and (ne .service.type "ClusterIP") (not .tls.enabled) }}
-WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: passwords and messages leave the cluster unencrypted.
-{{- else if ne .service.type "ClusterIP" }}
-{{- $plain := list }}
-{{- range $.facts.clientService.ports }}{{ if has .protocol (list "amqp" "http") }}{{ $plain = append $plain .name }}{{ end }}{{ end }}
-{{- if $plain }}
-WARNING: broker.service.type is {{ .service.type }} with broker.tls.plainListeners: it exposes {{ join ", " $plain }} unencrypted. List only TLS ports, such as amqps, in broker.service.ports.
-{{- end }}
-{{- end }}
-{{- if and (not .tls.enabled) (or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated")) }}
-WARNING: broker.tls.enabled is false: your other broker.tls values have no effect, and traffic is unencrypted.
-{{- end }}
-{{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
-WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to broker.extraConfig.
-{{- end }}
-{{- end }}
+    {{- if and (ne .service.type "ClusterIP") (not .tls.enabled) }}
+      WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: passwords and
+        messages leave the cluster unencrypted.
+    {{- else if ne .service.type "ClusterIP" }}
+      {{- $plain := list }}
+      {{- range $.facts.clientService.ports }}
+        {{- if has .protocol (list "amqp" "http") }}
+          {{- $plain = append $plain .name }}
+        {{- end }}
+      {{- end }}
+      {{- if $plain }}
+        WARNING: broker.service.type is {{ .service.type }} with broker.tls.plainListeners: it
+          exposes {{ join ", " $plain }} unencrypted. List only TLS ports, such as amqps, in
+          broker.service.ports.
+      {{- end }}
+    {{- end }}
+    {{- if and (not .tls.enabled) (or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated")) }}
+      WARNING: broker.tls.enabled is false: your other broker.tls values have no effect, and traffic
+        is unencrypted.
+    {{- end }}
+    {{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
+      WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers
+        AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to
+        broker.extraConfig.
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.warnings.users" -}}
-{{- range $name, $user := .Values.users }}
-{{- if not (or .tags (get $.facts.permissions $name)) }}
-WARNING: users.{{ $name }} has no permissions, tags or workers, so its clients get 530 NOT_ALLOWED. Set users.{{ $name }}.permissions, or remove the user.
-{{- end }}
-{{- end }}
+  {{- range $name, $user := .Values.users }}
+    {{- if not (or .tags (get $.facts.permissions $name)) }}
+      WARNING: users.{{ $name }} has no permissions, tags or workers, so its clients get 530
+        NOT_ALLOWED. Set users.{{ $name }}.permissions, or remove the user.
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/* Warns when a failing message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
-{{- range $worker := .facts.workers -}}
-{{- range $queue := eq .role "consumer" | ternary .queues list -}}
-{{- if eq (dig $queue "type" "" $.facts.queues) "classic" }}
-WARNING: {{ $worker.path }} consumes from {{ $queue }}, and {{ include "rabbitmq-workers.queue.path" (list $ $queue "type") }} is classic: a message that crashes the worker is redelivered forever. Use quorum.
-{{- end }}
-{{- with dig $queue "deadLetter" dict $.Values.queues }}
-{{- if not (or (dig "enabled" true .) .exchange .queue) }}
-WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and those over the delivery limit are dropped.
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- range $worker := .facts.workers -}}
+    {{- range $queue := eq .role "consumer" | ternary .queues list -}}
+      {{- if eq (dig $queue "type" "" $.facts.queues) "classic" }}
+        WARNING: {{ $worker.path }} consumes from {{ $queue }}, and
+          {{ include "rabbitmq-workers.queue.path" (list $ $queue "type") }} is classic: a message
+          that crashes the worker is redelivered forever. Use quorum.
+      {{- end }}
+      {{- with dig $queue "deadLetter" dict $.Values.queues }}
+        {{- if not (or (dig "enabled" true .) .exchange .queue) }}
+          WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and those over
+            the delivery limit are dropped.
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -78,42 +102,49 @@ Warns about a user's policy that displaces the chart's. RabbitMQ applies only on
 so one with a higher priority removes the chart's dead-lettering and consumer timeout.
 */}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
-{{- range $name, $queue := .facts.queues }}
-{{- $deadLetter := $queue.deadLetter | default dict }}
-{{- range $key, $policy := $.Values.policies }}
-{{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
-{{- /*
-Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
-"|PATTERN" matches the empty string unless it fails to compile.
-*/}}
-{{- $mayMatch := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
-{{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
-{{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
-WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
-{{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
-WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow the pattern.
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- range $name, $queue := .facts.queues }}
+    {{- $deadLetter := $queue.deadLetter | default dict }}
+    {{- range $key, $policy := $.Values.policies }}
+      {{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
+      {{- /*
+      Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
+      "|PATTERN" matches the empty string unless it fails to compile.
+      */}}
+      {{- $mayMatch := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
+      {{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
+      {{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
+        WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
+          no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or
+          narrow the pattern.
+      {{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
+        WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
+          no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow
+          the pattern.
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.warnings.workers" -}}
-{{- with .Values.queueDefaults }}
-{{- if not (or .deadLetter.enabled .deadLetter.exchange .deadLetter.queue) }}
-WARNING: queueDefaults.deadLetter.enabled is false: a message that uses up its retries is dropped.
-{{- end }}
-{{- end }}
-{{- range $name, $queue := .Values.queues }}
-{{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" $ | fromYaml }}
-{{- if and (hasKey $queue $key) (not (hasKey $.facts.consumers $name)) }}
-WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{ $name }} in its queues. Correct the name, or remove the value.
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if and .Values.monitoring.podMonitor.enabled .facts.workers (not .facts.scrapedWorkers) }}
-WARNING: monitoring.podMonitor.enabled has no effect, since no worker has a port named metrics. Add one to {{ (last .facts.workers).path }}.ports.
-{{- end }}
-{{- with include "rabbitmq-workers.missingImage" . }}
-WARNING: {{ . }}.
-{{- end }}
+  {{- with .Values.queueDefaults }}
+    {{- if not (or .deadLetter.enabled .deadLetter.exchange .deadLetter.queue) }}
+      WARNING: queueDefaults.deadLetter.enabled is false: a message that uses up its retries is
+        dropped.
+    {{- end }}
+  {{- end }}
+  {{- range $name, $queue := .Values.queues }}
+    {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" $ | fromYaml }}
+      {{- if and (hasKey $queue $key) (not (hasKey $.facts.consumers $name)) }}
+        WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{ $name }} in
+          its queues. Correct the name, or remove the value.
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- if and .Values.monitoring.podMonitor.enabled .facts.workers (not .facts.scrapedWorkers) }}
+    WARNING: monitoring.podMonitor.enabled has no effect, since no worker has a port named metrics.
+      Add one to {{ (last .facts.workers).path }}.ports.
+  {{- end }}
+  {{- with include "rabbitmq-workers.missingImage" . }}
+    WARNING: {{ . }}.
+  {{- end }}
 {{- end -}}

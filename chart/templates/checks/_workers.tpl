@@ -1,51 +1,57 @@
 {{- define "rabbitmq-workers.checks.workers" -}}
-{{- range .facts.workers }}
-{{- include "rabbitmq-workers.checks.ownKeys" . }}
-{{- include "rabbitmq-workers.checks.framework" . }}
-{{- include "rabbitmq-workers.checks.workerQueues" . }}
-{{- include "rabbitmq-workers.checks.login" . }}
-{{- include "rabbitmq-workers.checks.secondUrl" . }}
-{{- include "rabbitmq-workers.checks.disruptionBudget" . }}
-{{- include "rabbitmq-workers.checks.autoscaling" . }}
-{{- if eq .role "producer" }}
-{{- include "rabbitmq-workers.checks.producer" . }}
-{{- else if .hasFramework }}
-{{- include "rabbitmq-workers.checks.consumer" . }}
-{{- end }}
-{{- if or .componentValues.extraVolumes .componentValues.extraVolumeMounts }}
-{{- $pod := (include "rabbitmq-workers.worker.template" . | fromYaml).spec }}
-{{- if $pod }}{{ include "rabbitmq-workers.checks.mounts" (dict "path" .path "pod" $pod) }}{{ end }}
-{{- end }}
-{{- if regexMatch `^workers\.(producer|consumer|test|code-check|worker-(code|installer|queues)|scaler|schedule|(reconciler|guard)(-topology)?|await|doctor|preflight|workers-dashboard|broker.*)$` .path }}
-- {{ .path }}: that name is reserved for the chart's own objects: choose another name
-{{- end }}
-{{- end }}
+  {{- range .facts.workers }}
+    {{- include "rabbitmq-workers.checks.ownKeys" . }}
+    {{- include "rabbitmq-workers.checks.framework" . }}
+    {{- include "rabbitmq-workers.checks.workerQueues" . }}
+    {{- include "rabbitmq-workers.checks.login" . }}
+    {{- include "rabbitmq-workers.checks.secondUrl" . }}
+    {{- include "rabbitmq-workers.checks.disruptionBudget" . }}
+    {{- include "rabbitmq-workers.checks.autoscaling" . }}
+    {{- if eq .role "producer" }}
+      {{- include "rabbitmq-workers.checks.producer" . }}
+    {{- else if .hasFramework }}
+      {{- include "rabbitmq-workers.checks.consumer" . }}
+    {{- end }}
+    {{- if or .componentValues.extraVolumes .componentValues.extraVolumeMounts }}
+      {{- $pod := (include "rabbitmq-workers.worker.template" . | fromYaml).spec }}
+      {{- if $pod }}
+        {{- include "rabbitmq-workers.checks.mounts" (dict "path" .path "pod" $pod) }}
+      {{- end }}
+    {{- end }}
+    {{- if regexMatch `^workers\.(producer|consumer|test|code-check|worker-(code|installer|queues)|scaler|schedule|(reconciler|guard)(-topology)?|await|doctor|preflight|workers-dashboard|broker.*)$` .path }}
+      - {{ .path }}: that name is reserved for the chart's own objects: choose another name
+    {{- end }}
+  {{- end }}
 
-{{- /*
-On a real cluster, an image that can't be pulled is an error: `helm install --wait` would time out
-before it prints any warning. `helm lint` and `helm template` still succeed.
-*/}}
-{{- $missingImage := include "rabbitmq-workers.missingImage" . }}
-{{- if and $missingImage (include "rabbitmq-workers.lookup.hasCluster" .) }}
-- {{ $missingImage }}
-{{- end }}
-{{- if not (or .facts.hasReconciler .facts.workers) }}
-- broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers is enabled: there is nothing to install
-{{- end }}
+  {{- /*
+  On a real cluster, an image that can't be pulled is an error: `helm install --wait` would time out
+  before it prints any warning. `helm lint` and `helm template` still succeed.
+  */}}
+  {{- $missingImage := include "rabbitmq-workers.missingImage" . }}
+  {{- if and $missingImage (include "rabbitmq-workers.lookup.hasCluster" .) }}
+    - {{ $missingImage }}
+  {{- end }}
+  {{- if not (or .facts.hasReconciler .facts.workers) }}
+    - broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers
+      is enabled: there is nothing to install
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.schedules" -}}
-{{- $keys := dict }}
-{{- range $key, $schedule := .Values.schedules }}
-{{- $name := include "rabbitmq-workers.schedule.name" (list $ $key) }}
-{{- if hasKey $keys $name }}
-- schedules.{{ $key }} and schedules.{{ get $keys $name }} would both be the CronJob {{ $name }}: rename one
-{{- else if not (hasKey $.facts.consumers .queue) }}
-- schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues. Correct the name. To turn the schedule off, set schedules.{{ $key }} to null
-{{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) }}. Consumers with framework none don't count{{ end }}
-{{- end }}
-{{- $_ := set $keys $name $key }}
-{{- end }}
+  {{- $keys := dict }}
+  {{- range $key, $schedule := .Values.schedules }}
+    {{- $name := include "rabbitmq-workers.schedule.name" (list $ $key) }}
+    {{- if hasKey $keys $name }}
+      - schedules.{{ $key }} and schedules.{{ get $keys $name }} would both be the CronJob
+        {{ $name }}: rename one
+    {{- else if not (hasKey $.facts.consumers .queue) }}
+      - schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues.
+        Correct the name. To turn the schedule off, set schedules.{{ $key }} to null
+      {{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) }}. Consumers with framework
+        none don't count{{ end }}
+    {{- end }}
+    {{- $_ := set $keys $name $key }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -53,17 +59,21 @@ Reports two components that would create the same ServiceAccount. The last one w
 overwrite the other.
 */}}
 {{- define "rabbitmq-workers.checks.serviceAccounts" -}}
-{{- $components := .facts.workers }}
-{{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "componentValues" .Values.broker) }}{{ end }}
-{{- $creators := dict }}
-{{- range $components }}
-{{- $account := .componentValues.serviceAccount }}
-{{- if and $account.create (hasKey $creators $account.name) }}
-- {{ get $creators $account.name }}.serviceAccount.name and {{ .path }}.serviceAccount.name are both {{ quote $account.name }}, and both would be created: set serviceAccount.create to false in one of them
-{{- else if and $account.create $account.name }}
-{{- $_ := set $creators $account.name .path }}
-{{- end }}
-{{- end }}
+  {{- $components := .facts.workers }}
+  {{- if .Values.broker.enabled }}
+    {{- $components = prepend $components (dict "path" "broker" "componentValues" .Values.broker) }}
+  {{- end }}
+  {{- $creators := dict }}
+  {{- range $components }}
+    {{- $account := .componentValues.serviceAccount }}
+    {{- if and $account.create (hasKey $creators $account.name) }}
+      - {{ get $creators $account.name }}.serviceAccount.name and {{ .path }}.serviceAccount.name
+        are both {{ quote $account.name }}, and both would be created: set serviceAccount.create to
+        false in one of them
+    {{- else if and $account.create $account.name }}
+      {{- $_ := set $creators $account.name .path }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -72,103 +82,120 @@ those below it take one worker.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.ownKeys" -}}
-{{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
-{{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
-{{- if and (eq . "queue") (hasKey $.own .) }}
-- {{ $.path }}.queue is set, but a consumer takes a list: replace it with {{ $.path }}.queues: [{{ $.own.queue }}]
-{{- else if hasKey $.own . }}
-- {{ $.path }}.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
-{{- end }}
-{{- end }}
-{{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
-- {{ $.path }}.{{ $key }} is set, but all workers share that value: move it to workerDefaults.{{ $key }}
-{{- end }}
+  {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
+  {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
+    {{- if and (eq . "queue") (hasKey $.own .) }}
+      - {{ $.path }}.queue is set, but a consumer takes a list: replace it with {{ $.path }}.queues:
+        [{{ $.own.queue }}]
+    {{- else if hasKey $.own . }}
+      - {{ $.path }}.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
+    {{- end }}
+  {{- end }}
+  {{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
+    - {{ $.path }}.{{ $key }} is set, but all workers share that value: move it to
+      workerDefaults.{{ $key }}
+  {{- end }}
 
-{{- /*
-Entries of `workers` don't inherit from `producer` or `consumer`. Report a value set in those
-sections while this worker falls back to the built-in default. That default would log and discard
-real messages, publish Hello World, or use a queue that no other worker uses.
-*/}}
-{{- $builtIn := dict "handler" "sample_workers.consumer:handle" "queues" (list "test") "source" "sample_workers.producer:greetings" "queue" "test" }}
-{{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
-{{- $notInherited := get (get $.root.Values $.role) $key }}
-{{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
-{{- $isRead := or $.hasFramework (hasPrefix "queue" $key) }}
-{{- if and $isRead $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
-- {{ $.path }}.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ $notInherited }}: set {{ $.path }}.{{ $key }} or workerDefaults.{{ $key }}
-{{- end }}
-{{- end }}
+  {{- /*
+  Entries of `workers` don't inherit from `producer` or `consumer`. Report a value set in those
+  sections while this worker falls back to the built-in default. That default would log and discard
+  real messages, publish Hello World, or use a queue that no other worker uses.
+  */}}
+  {{- $builtIn := dict "handler" "sample_workers.consumer:handle" "queues" (list "test") "source" "sample_workers.producer:greetings" "queue" "test" }}
+  {{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
+    {{- $notInherited := get (get $.root.Values $.role) $key }}
+    {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
+    {{- $isRead := or $.hasFramework (hasPrefix "queue" $key) }}
+    {{- if and $isRead $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
+      - {{ $.path }}.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }},
+        {{ $notInherited }}: set {{ $.path }}.{{ $key }} or workerDefaults.{{ $key }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.workerQueues" -}}
-{{- $values := .root.Values }}
-{{- if and $values.tests.enabled (has .root.facts.testQueue .queues) }}
-- {{ $.path }}.{{ eq .role "producer" | ternary "queue is" "queues has" }} {{ .root.facts.testQueue }}, which is tests.queue, so `helm test` would take your messages. Set tests.queue to a name that no worker uses
-{{- end }}
+  {{- $values := .root.Values }}
+  {{- if and $values.tests.enabled (has .root.facts.testQueue .queues) }}
+    - {{ $.path }}.{{ eq .role "producer" | ternary "queue is" "queues has" }}
+      {{ .root.facts.testQueue }}, which is tests.queue, so `helm test` would take your messages.
+      Set tests.queue to a name that no worker uses
+  {{- end }}
 
-{{- if not $values.broker.enabled }}
-{{- if and .componentValues.vhost (not (or $values.externalBroker.url .componentValues.existingSecret)) }}
-- {{ $.path }}.vhost is {{ .vhost }}, but the URL comes from externalBroker.existingSecret: put the virtual host in that URL, or set externalBroker.url
-{{- end }}
-{{- else if has .vhost (prepend $values.vhosts "/") }}
-{{- /* A worker has one URL, so all its queues share a virtual host. */}}
-{{- range $queue := .queues }}
-{{- $vhosts := list (get $.root.facts.queueVhosts $queue) (dig $queue "vhost" $.vhost $values.queues) }}
-{{- with without $vhosts $.vhost }}
-- {{ $.path }}.vhost is {{ $.vhost }}, but its queue {{ $queue }} is in the virtual host {{ first . }}, according to queues or another worker: use the same virtual host, or rename the queue
-{{- end }}
-{{- end }}
-{{- else if .componentValues.vhost }}
-- {{ $.path }}.vhost is {{ .vhost }}, which is not in vhosts: add it there
-{{- end }}
+  {{- if not $values.broker.enabled }}
+    {{- if and .componentValues.vhost (not (or $values.externalBroker.url .componentValues.existingSecret)) }}
+      - {{ $.path }}.vhost is {{ .vhost }}, but the URL comes from externalBroker.existingSecret:
+        put the virtual host in that URL, or set externalBroker.url
+    {{- end }}
+  {{- else if has .vhost (prepend $values.vhosts "/") }}
+    {{- /* A worker has one URL, so all its queues share a virtual host. */}}
+    {{- range $queue := .queues }}
+      {{- $vhosts := list (get $.root.facts.queueVhosts $queue) (dig $queue "vhost" $.vhost $values.queues) }}
+      {{- with without $vhosts $.vhost }}
+        - {{ $.path }}.vhost is {{ $.vhost }}, but its queue {{ $queue }} is in the virtual host
+          {{ first . }}, according to queues or another worker: use the same virtual host, or rename
+          the queue
+      {{- end }}
+    {{- end }}
+  {{- else if .componentValues.vhost }}
+    - {{ $.path }}.vhost is {{ .vhost }}, which is not in vhosts: add it there
+  {{- end }}
 {{- end -}}
 
 {{/* Reports a PodDisruptionBudget that is invalid, or that would block every node drain. */}}
 {{- define "rabbitmq-workers.checks.disruptionBudget" -}}
-{{- $budget := .componentValues.podDisruptionBudget }}
-{{- $replicas := eq .componentValues.autoscaling.type "none" | ternary (int .componentValues.replicas) 0 }}
-{{- if $budget.enabled }}
-{{- if .isJob }}
-- {{ $.path }}.kind is Job, but {{ $.path }}.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
-{{- else if not (or (toString $budget.minAvailable) $budget.maxUnavailable) }}
-- {{ $.path }}.podDisruptionBudget.minAvailable and {{ $.path }}.podDisruptionBudget.maxUnavailable are both empty: set one of them
-{{- else if and $replicas (ge (int $budget.minAvailable) $replicas) }}
-- {{ $.path }}.podDisruptionBudget.minAvailable is {{ $budget.minAvailable }}, with {{ $.path }}.replicas {{ $replicas }}: this blocks node drains. Lower minAvailable, or add replicas
-{{- end }}
-{{- end }}
+  {{- $budget := .componentValues.podDisruptionBudget }}
+  {{- $replicas := eq .componentValues.autoscaling.type "none" | ternary (int .componentValues.replicas) 0 }}
+  {{- if $budget.enabled }}
+    {{- if .isJob }}
+      - {{ $.path }}.kind is Job, but {{ $.path }}.podDisruptionBudget.enabled is true: disable the
+        budget, or use Deployment
+    {{- else if not (or (toString $budget.minAvailable) $budget.maxUnavailable) }}
+      - {{ $.path }}.podDisruptionBudget.minAvailable and
+        {{ $.path }}.podDisruptionBudget.maxUnavailable are both empty: set one of them
+    {{- else if and $replicas (ge (int $budget.minAvailable) $replicas) }}
+      - {{ $.path }}.podDisruptionBudget.minAvailable is {{ $budget.minAvailable }}, with
+        {{ $.path }}.replicas {{ $replicas }}: this blocks node drains. Lower minAvailable, or add
+        replicas
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.producer" -}}
-{{- $body := include "rabbitmq-workers.bytes" .componentValues.maxBody | int64 }}
-{{- with .root.Values.broker }}
-{{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
-- {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.componentValues.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
-{{- end }}
-{{- end }}
-{{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
-- {{ $.path }}.kind is Job, but {{ $.path }}.source is the sample producer, which never ends: use Deployment, or a finite source
-{{- end }}
+  {{- $body := include "rabbitmq-workers.bytes" .componentValues.maxBody | int64 }}
+  {{- with .root.Values.broker }}
+    {{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
+      - {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.componentValues.maxBody }}, but
+        the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
+    {{- end }}
+  {{- end }}
+  {{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
+    - {{ $.path }}.kind is Job, but {{ $.path }}.source is the sample producer, which never ends:
+      use Deployment, or a finite source
+  {{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
-{{- /*
-Check the worker's options and each queue's separately, without merging them: a handler's decorator,
-which the chart can't see, may override the worker's options.
-*/}}
-{{- $places := dict .path .componentValues }}
-{{- range .queues }}
-{{- $_ := set $places (print "queues." .) (dig . dict $.root.Values.queues) }}
-{{- if eq (dig "queues" . "type" "" $.root.facts) "stream" }}
-- {{ $.path }}.queues has {{ . }}, but {{ include "rabbitmq-workers.queue.path" (list $.root . "type") }} is stream, which workers cannot consume: use quorum
-{{- end }}
-{{- end }}
-{{- range $path, $options := $places }}
-{{- range $key, $number := pick $options "concurrency" "batch" }}
-{{- if and $options.prefetch (lt (int $options.prefetch) (int $number)) }}
-- {{ $path }}.prefetch is {{ $options.prefetch }}, less than {{ $path }}.{{ $key }}, {{ $number }}, which could never be reached: raise prefetch, or remove it
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- /*
+  Check the worker's options and each queue's separately, without merging them: a handler's
+  decorator, which the chart can't see, may override the worker's options.
+  */}}
+  {{- $places := dict .path .componentValues }}
+  {{- range .queues }}
+    {{- $_ := set $places (print "queues." .) (dig . dict $.root.Values.queues) }}
+    {{- if eq (dig "queues" . "type" "" $.root.facts) "stream" }}
+      - {{ $.path }}.queues has {{ . }}, but
+        {{ include "rabbitmq-workers.queue.path" (list $.root . "type") }} is stream, which workers
+        cannot consume: use quorum
+    {{- end }}
+  {{- end }}
+  {{- range $path, $options := $places }}
+    {{- range $key, $number := pick $options "concurrency" "batch" }}
+      {{- if and $options.prefetch (lt (int $options.prefetch) (int $number)) }}
+        - {{ $path }}.prefetch is {{ $options.prefetch }}, less than {{ $path }}.{{ $key }},
+          {{ $number }}, which could never be reached: raise prefetch, or remove it
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*
@@ -176,36 +203,52 @@ Reports an autoscaler that could never work. An autoscaled Deployment sets no `r
 would shrink to one pod and stay there.
 */}}
 {{- define "rabbitmq-workers.checks.autoscaling" -}}
-{{- $root := .root }}
-{{- $scaling := .componentValues.autoscaling }}
-{{- if and (ne $scaling.type "none") (gt (int $scaling.minReplicas) (int $scaling.maxReplicas)) }}
-- {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it, or raise the maximum
-{{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
-- {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod. Use at least 1. Only a consumer can scale to 0, with {{ $.path }}.autoscaling.type set to keda
-{{- end }}
+  {{- $root := .root }}
+  {{- $scaling := .componentValues.autoscaling }}
+  {{- if and (ne $scaling.type "none") (gt (int $scaling.minReplicas) (int $scaling.maxReplicas)) }}
+    - {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than
+      {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it, or raise the
+      maximum
+  {{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
+    - {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod. Use at least 1.
+      Only a consumer can scale to 0, with {{ $.path }}.autoscaling.type set to keda
+  {{- end }}
 
-{{- if and .isJob (ne $scaling.type "none") }}
-- {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}, and a Job cannot autoscale. Set {{ $.path }}.autoscaling.type to none, and choose the number of pods with {{ $.path }}.replicas
-{{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .componentValues))) }}
-- {{ $.path }}.autoscaling.type is hpa and scales on a percentage of {{ $.path }}.resources.requests.cpu, which is not set: set it, or {{ $.path }}.autoscaling.hpa.metrics
-{{- else if and (eq $scaling.type "keda") (eq .role "producer") }}
-- {{ $.path }}.autoscaling.type is keda, which scales only consumers: set {{ $.path }}.autoscaling.type to hpa or none
-{{- else if eq $scaling.type "keda" }}
-{{- if not (or $root.facts.hasReconciler (and $scaling.keda.authentication $scaling.keda.managementUrl)) }}
-- {{ $.path }}.autoscaling.type is keda, and broker.enabled is false: set {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl so that KEDA can query the external broker
-{{- else if $scaling.keda.managementUrl }}
-{{- /* keda.managementUrl gives KEDA the hostname and the virtual host, so nothing is missing. */}}
-{{- else if and $root.facts.isShared (not $root.Values.externalBroker.url) }}
-- {{ $.path }}.autoscaling.type is keda, which needs the virtual host, but that is only in a Secret: set externalBroker.url to the address without the login
-{{- else if and $root.facts.isShared $root.Values.externalBroker.tls.serverName }}
-- {{ $.path }}.autoscaling.type is keda, and externalBroker.tls.serverName is set, which KEDA has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
-{{- else if $root.facts.tls.serverName }}
-- {{ $.path }}.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
-{{- end }}
-{{- range .queues }}
-{{- if contains " " . }}
-- {{ $.path }}.autoscaling.type is keda, but the queue {{ . }} has a space in its name, which KEDA cannot query: rename the queue
-{{- end }}
-{{- end }}
-{{- end }}
+  {{- if and .isJob (ne $scaling.type "none") }}
+    - {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}, and a Job
+      cannot autoscale. Set {{ $.path }}.autoscaling.type to none, and choose the number of pods
+      with {{ $.path }}.replicas
+  {{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .componentValues))) }}
+    - {{ $.path }}.autoscaling.type is hpa and scales on a percentage of
+      {{ $.path }}.resources.requests.cpu, which is not set: set it, or
+      {{ $.path }}.autoscaling.hpa.metrics
+  {{- else if and (eq $scaling.type "keda") (eq .role "producer") }}
+    - {{ $.path }}.autoscaling.type is keda, which scales only consumers: set
+      {{ $.path }}.autoscaling.type to hpa or none
+  {{- else if eq $scaling.type "keda" }}
+    {{- if not (or $root.facts.hasReconciler (and $scaling.keda.authentication $scaling.keda.managementUrl)) }}
+      - {{ $.path }}.autoscaling.type is keda, and broker.enabled is false: set
+        {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl
+        so that KEDA can query the external broker
+    {{- else if $scaling.keda.managementUrl }}
+      {{- /* keda.managementUrl gives KEDA the hostname and the virtual host, so nothing is missing. */}}
+    {{- else if and $root.facts.isShared (not $root.Values.externalBroker.url) }}
+      - {{ $.path }}.autoscaling.type is keda, which needs the virtual host, but that is only in a
+        Secret: set externalBroker.url to the address without the login
+    {{- else if and $root.facts.isShared $root.Values.externalBroker.tls.serverName }}
+      - {{ $.path }}.autoscaling.type is keda, and externalBroker.tls.serverName is set, which KEDA
+        has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that
+        hostname and the virtual host
+    {{- else if $root.facts.tls.serverName }}
+      - {{ $.path }}.autoscaling.type is keda, and broker.tls.serverName is
+        {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set
+        {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
+    {{- end }}
+    {{- range .queues }}
+      {{- if contains " " . }}
+        - {{ $.path }}.autoscaling.type is keda, but the queue {{ . }} has a space in its name,
+          which KEDA cannot query: rename the queue
+      {{- end }}
+    {{- end }}
+  {{- end }}
 {{- end -}}

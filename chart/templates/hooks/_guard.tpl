@@ -79,28 +79,30 @@ Without `lookup`, an unset broker.replicas renders as 1, even if the release has
 
 {{/* Prints "true" if an upgrade may remove brokers, or must stop an earlier scale-down. Usage: root */}}
 {{- define "rabbitmq-workers.guard.mayShrink" -}}
-{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
-{{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
-{{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
-{{- if not .facts.liveStatefulSet -}}
-{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
-true
-{{- else if gt $liveSize .facts.replicas -}}
-true
-{{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
-{{- /*
-The guard of an earlier upgrade is still scaling down, although Helm has stopped waiting for it.
-Only a new guard stops it.
-*/ -}}
-true
-{{- end -}}
+  {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
+  {{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
+  {{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+  {{- if not .facts.liveStatefulSet -}}
+    {{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
+    true
+  {{- else if gt $liveSize .facts.replicas -}}
+    true
+  {{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
+    {{- /*
+    The guard of an earlier upgrade is still scaling down, although Helm has stopped waiting for it.
+    Only a new guard stops it.
+    */ -}}
+    true
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints the image of the running brokers, if there are any. Usage: root */}}
 {{- define "rabbitmq-workers.guard.liveImage" -}}
-{{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
-{{- if eq .name "rabbitmq" }}{{ .image }}{{ end -}}
-{{- end -}}
+  {{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
+    {{- if eq .name "rabbitmq" -}}
+      {{- .image -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -108,19 +110,23 @@ Prints a JSON array of the values paths that a user must set, or the chart gener
 Usage: root
 */}}
 {{- define "rabbitmq-workers.generatedCredentials" -}}
-{{- $paths := list -}}
-{{- with .Values.broker.auth -}}
-{{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) -}}
-{{- $paths = append $paths "broker.auth.existingSecret" -}}
-{{- end -}}
-{{- end -}}
-{{- range $name, $_ := .Values.users -}}
-{{- if not (or .existingSecret .password) }}{{ $paths = append $paths (printf "users.%s.existingSecret" $name) }}{{ end -}}
-{{- end -}}
-{{- with .Values.broker.tls -}}
-{{- if and .enabled (eq .source "generated") }}{{ $paths = append $paths "broker.tls.source" }}{{ end -}}
-{{- end -}}
-{{- toJson $paths -}}
+  {{- $paths := list -}}
+  {{- with .Values.broker.auth -}}
+    {{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) -}}
+      {{- $paths = append $paths "broker.auth.existingSecret" -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range $name, $_ := .Values.users -}}
+    {{- if not (or .existingSecret .password) -}}
+      {{- $paths = append $paths (printf "users.%s.existingSecret" $name) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- with .Values.broker.tls -}}
+    {{- if and .enabled (eq .source "generated") -}}
+      {{- $paths = append $paths "broker.tls.source" -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $paths -}}
 {{- end -}}
 
 {{/*
@@ -167,17 +173,17 @@ Requests are not scaled, because they may already be at a LimitRange's minimum.
 Usage: dict "componentValues" VALUES "percent" NUMBER
 */}}
 {{- define "rabbitmq-workers.guard.scaleLimits" -}}
-{{- $values := deepCopy .componentValues -}}
-{{- $limits := $values.resources.limits | default dict -}}
-{{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
-{{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
-{{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
-{{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
-{{- if eq $name "cpu" -}}
-{{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
-{{- else -}}
-{{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $values -}}
+  {{- $values := deepCopy .componentValues -}}
+  {{- $limits := $values.resources.limits | default dict -}}
+  {{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
+    {{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
+    {{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
+    {{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
+    {{- if eq $name "cpu" -}}
+      {{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
+    {{- else -}}
+      {{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $values -}}
 {{- end -}}

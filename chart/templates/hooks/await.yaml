@@ -57,7 +57,9 @@ Usage: dict "root" $ "events" EVENTS "service" NAME
 {{- $scope := dict "root" $root "component" "await" "componentValues" $root.facts.admin -}}
 {{- $isRollback := eq .events "post-rollback" -}}
 {{- $timeout := int $root.Values.reconciler.timeoutSeconds -}}
-{{- if $isRollback }}{{ $timeout = min $timeout 120 }}{{ end -}}
+{{- if $isRollback -}}
+  {{- $timeout = min $timeout 120 -}}
+{{- end -}}
 backoffLimit: 0
 activeDeadlineSeconds: {{ add $timeout 300 }}
 ttlSecondsAfterFinished: 3600

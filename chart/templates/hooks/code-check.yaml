@@ -6,7 +6,9 @@ release's Secrets, volumes and ServiceAccounts may not exist yet.
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $modules := dict -}}
 {{- range $path, $text := .facts.codeFiles -}}
-{{- if hasSuffix ".py" $path }}{{ $_ := set $modules $path $text }}{{ end -}}
+  {{- if hasSuffix ".py" $path -}}
+    {{- $_ := set $modules $path $text -}}
+  {{- end -}}
 {{- end -}}
 {{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}

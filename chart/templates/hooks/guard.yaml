@@ -9,7 +9,9 @@ code, and it sees the old Secrets, which match the running brokers.
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
 {{- $guard := include "rabbitmq-workers.componentName" (dict "root" . "component" "guard") -}}
 {{- $configMaps := dict $guard "{common,brokers,guard}/*" -}}
-{{- if .facts.isShared }}{{ $configMaps = include "rabbitmq-workers.admin.configMaps" $guard | fromYaml }}{{ end -}}
+{{- if .facts.isShared -}}
+  {{- $configMaps = include "rabbitmq-workers.admin.configMaps" $guard | fromYaml -}}
+{{- end -}}
 {{- range $name, $packages := $configMaps }}
 ---
 apiVersion: v1

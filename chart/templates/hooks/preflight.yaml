@@ -83,21 +83,24 @@ runs on the brokers' nodes.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.preflight.values" -}}
-{{- $values := deepCopy .facts.preHook -}}
-{{- $_ := set $values "nodeSelector" .Values.broker.nodeSelector -}}
-{{- $_ := set $values "tolerations" .Values.broker.tolerations -}}
+  {{- $values := deepCopy .facts.preHook -}}
+  {{- $_ := set $values "nodeSelector" .Values.broker.nodeSelector -}}
+  {{- $_ := set $values "tolerations" .Values.broker.tolerations -}}
 
-{{- /*
-Use the running brokers' ServiceAccount: it is sure to exist, and may have the image's pull secret.
-*/ -}}
-{{- $_ := set $values.serviceAccount "name" (dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet) -}}
+  {{- /*
+  Use the running brokers' ServiceAccount: it is sure to exist, and may have the image's pull secret.
+  */ -}}
+  {{- $_ := set $values.serviceAccount "name" (dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet) -}}
 
-{{- /* Erlang needs seconds of CPU, which a tiny request doesn't get on a busy node. Ask for 100m, unless the limit is lower. */ -}}
-{{- $resources := $values.resources | default dict -}}
-{{- $request := dig "requests" "cpu" 0 $resources | include "rabbitmq-workers.amount" | float64 -}}
-{{- $limit := dig "limits" "cpu" 1 $resources | include "rabbitmq-workers.amount" | float64 -}}
-{{- if and (lt $request 0.1) (ge $limit 0.1) -}}
-{{- $_ := set $values "resources" (mergeOverwrite $resources (dict "requests" (dict "cpu" "100m"))) -}}
-{{- end -}}
-{{- toJson $values -}}
+  {{- /*
+  Erlang needs seconds of CPU, which a tiny request doesn't get on a busy node. Ask for 100m, unless
+  the limit is lower.
+  */ -}}
+  {{- $resources := $values.resources | default dict -}}
+  {{- $request := dig "requests" "cpu" 0 $resources | include "rabbitmq-workers.amount" | float64 -}}
+  {{- $limit := dig "limits" "cpu" 1 $resources | include "rabbitmq-workers.amount" | float64 -}}
+  {{- if and (lt $request 0.1) (ge $limit 0.1) -}}
+    {{- $_ := set $values "resources" (mergeOverwrite $resources (dict "requests" (dict "cpu" "100m"))) -}}
+  {{- end -}}
+  {{- toJson $values -}}
 {{- end -}}

@@ -7,15 +7,21 @@
 {{- /* Detect missing workers, except Jobs and those that can scale to zero. */ -}}
 {{- $absent := list -}}
 {{- range .facts.frameworkWorkers -}}
-{{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
+  {{- if include "rabbitmq-workers.worker.alwaysRuns" . -}}
+    {{- $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) -}}
+  {{- end -}}
 {{- end -}}
 {{- $delayedRetry := list -}}
 {{- range $name, $queue := .facts.queues -}}
-{{- $default := has $name $.facts.delayedRetryQueues | ternary "all" "disabled" -}}
-{{- if ne (dig "arguments" "x-delayed-retry-type" $default $queue | toString) "disabled" }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
+  {{- $default := has $name $.facts.delayedRetryQueues | ternary "all" "disabled" -}}
+  {{- if ne (dig "arguments" "x-delayed-retry-type" $default $queue | toString) "disabled" -}}
+    {{- $delayedRetry = append $delayedRetry (regexQuoteMeta $name) -}}
+  {{- end -}}
 {{- end -}}
 {{- $cronJobs := list -}}
-{{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}
+{{- range $name, $_ := .Values.schedules -}}
+  {{- $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) -}}
+{{- end -}}
 {{- /*
 Only the owner of an external broker can scrape it. So on a shared broker, the queue alerts use the
 counts that the reconciler exports.
@@ -61,22 +67,24 @@ spec:
     {{- range $about := list "broker" "workers" }}
     {{- $alerts := list }}
     {{- range $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" $about) | fromYamlArray }}
-    {{- if and (eq .alert "RabbitMQCertificateExpires") (eq $.Values.broker.tls.source "certManager") }}
-    {{- /* Stay quiet until cert-manager has used half of its time for the renewal. */}}
-    {{- $renewalDays := divf (include "rabbitmq-workers.seconds" $.Values.broker.tls.certManager.renewBefore) 86400 }}
-    {{- $_ := set . "threshold" (divf $renewalDays 2 | minf .threshold) }}
-    {{- end }}
-    {{- $alert := mergeOverwrite . (get $rule.alerts .alert | default dict) }}
-    {{- if and (dig "enabled" true $alert) (get $subjects .to) }}{{ $alerts = append $alerts $alert }}{{ end }}
+      {{- if and (eq .alert "RabbitMQCertificateExpires") (eq $.Values.broker.tls.source "certManager") }}
+        {{- /* Stay quiet until cert-manager has used half of its time for the renewal. */}}
+        {{- $renewalDays := divf (include "rabbitmq-workers.seconds" $.Values.broker.tls.certManager.renewBefore) 86400 }}
+        {{- $_ := set . "threshold" (divf $renewalDays 2 | minf .threshold) }}
+      {{- end }}
+      {{- $alert := mergeOverwrite . (get $rule.alerts .alert | default dict) }}
+      {{- if and (dig "enabled" true $alert) (get $subjects .to) }}
+        {{- $alerts = append $alerts $alert }}
+      {{- end }}
     {{- end }}
     {{- if $alerts }}
     - name: {{ $.facts.fullname }}-{{ $about }}
       rules:
         {{- range $alert := $alerts }}
         {{- range $placeholder, $replacement := set $placeholders "threshold" (include "rabbitmq-workers.text" .threshold) }}
-        {{- range $part, $text := pick $alert "expr" "summary" "description" }}
-        {{- $_ := set $alert $part (trim $text | replace (print "$" $placeholder) $replacement) }}
-        {{- end }}
+          {{- range $part, $text := pick $alert "expr" "summary" "description" }}
+            {{- $_ := set $alert $part (trim $text | replace (print "$" $placeholder) $replacement) }}
+          {{- end }}
         {{- end }}
         - alert: {{ .alert }}
           expr: {{ quote .expr }}

@@ -10,7 +10,9 @@ spec:
     {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "workers") | nindent 4 }}
   policyTypes: [Ingress, Egress]
   {{- $ports := list }}
-  {{- range .facts.scrapedWorkers }}{{ $ports = append $ports .metricsPort }}{{ end }}
+  {{- range .facts.scrapedWorkers }}
+    {{- $ports = append $ports .metricsPort }}
+  {{- end }}
   {{- with and $ports $policy.from.metrics }}
   ingress:
     - from:

@@ -1,4 +1,7 @@
-{{/* Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of `helm test`. */}}
+{{/*
+Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of
+`helm test`.
+*/}}
 
 {{/* The admin container's image and imagePullPolicy. Usage: root */}}
 {{- define "rabbitmq-workers.admin.image" -}}

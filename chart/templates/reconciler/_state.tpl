@@ -11,56 +11,76 @@ Usage: root
 {{- define "rabbitmq-workers.state.desired" -}}
 {{- $queues := list -}}
 {{- range $name, $queue := .facts.queues -}}
-{{- $entry := dict "name" $name -}}
-{{- range without (include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray) "bindings" -}}
-{{- $_ := set $entry . (get $queue .) -}}
-{{- end -}}
-{{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
-{{- /*
-`described` tells the reconciler that the queue's entry has settings to apply. With `adopt: false`,
-`type` is not such a setting: it only states what type the existing queue has.
-*/ -}}
-{{- if not (dig "adopt" true $queue) }}{{ $own = without $own "type" }}{{ end -}}
-{{- if without $own "adopt" "vhost" "bindings" }}{{ $_ := set $entry "described" true }}{{ end -}}
-{{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) }}{{ $_ := set $entry "consumedByOwnImage" true }}{{ end -}}
-{{- /* "failed" delays no nack: a consumer outside the release may be our worker, which nacks to drain. */ -}}
-{{- $retryType := has $name $.facts.ownImageQueues | ternary "all" "failed" -}}
-{{- if has $name $.facts.delayedRetryQueues }}{{ $_ := set $entry "delayedRetry" $retryType }}{{ end -}}
-{{- with $queue.maxLengthBytes }}{{ $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) }}{{ end -}}
-{{- $queues = append $queues $entry -}}
+  {{- $entry := dict "name" $name -}}
+  {{- range without (include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray) "bindings" -}}
+    {{- $_ := set $entry . (get $queue .) -}}
+  {{- end -}}
+  {{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
+  {{- /*
+  `described` tells the reconciler that the queue's entry has settings to apply. With `adopt: false`,
+  `type` is not such a setting: it only states what type the existing queue has.
+  */ -}}
+  {{- if not (dig "adopt" true $queue) -}}
+    {{- $own = without $own "type" -}}
+  {{- end -}}
+  {{- if without $own "adopt" "vhost" "bindings" -}}
+    {{- $_ := set $entry "described" true -}}
+  {{- end -}}
+  {{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) -}}
+    {{- $_ := set $entry "consumedByOwnImage" true -}}
+  {{- end -}}
+  {{- /* "failed" delays no nack: a consumer outside the release may be our worker, which nacks to drain. */ -}}
+  {{- $retryType := has $name $.facts.ownImageQueues | ternary "all" "failed" -}}
+  {{- if has $name $.facts.delayedRetryQueues -}}
+    {{- $_ := set $entry "delayedRetry" $retryType -}}
+  {{- end -}}
+  {{- with $queue.maxLengthBytes -}}
+    {{- $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) -}}
+  {{- end -}}
+  {{- $queues = append $queues $entry -}}
 {{- end -}}
 
 {{- /* Don't declare the built-in amq.* exchanges. Their entries only add bindings. */ -}}
 {{- $exchanges := list -}}
 {{- range $name, $exchange := .Values.exchanges -}}
-{{- if not (hasPrefix "amq." $name) }}{{ $exchanges = append $exchanges (set (omit $exchange "bindings") "name" $name) }}{{ end -}}
+  {{- if not (hasPrefix "amq." $name) -}}
+    {{- $exchanges = append $exchanges (set (omit $exchange "bindings") "name" $name) -}}
+  {{- end -}}
 {{- end -}}
 
 {{- $bindings := list -}}
-{{- range .facts.bindings }}{{ $bindings = append $bindings (omit . "path") }}{{ end -}}
+{{- range .facts.bindings -}}
+  {{- $bindings = append $bindings (omit . "path") -}}
+{{- end -}}
 {{- $policies := list -}}
-{{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
+{{- range $name, $policy := .Values.policies -}}
+  {{- $policies = append $policies (set (deepCopy $policy) "name" $name) -}}
+{{- end -}}
 
 {{- /* The queues of these consumers get delay queues. */ -}}
 {{- $consumers := list -}}
 {{- range .facts.frameworkWorkers -}}
-{{- if eq .role "consumer" }}{{ $consumers = append $consumers (pick . "vhost" "queues") }}{{ end -}}
+  {{- if eq .role "consumer" -}}
+    {{- $consumers = append $consumers (pick . "vhost" "queues") -}}
+  {{- end -}}
 {{- end -}}
 
 {{- $users := list -}}
 {{- range $role, $user := .facts.users -}}
-{{- $entry := dict
-      "role" $role
-      "path" (printf (hasKey $.Values.users $role | ternary "users.%s" "broker.auth (%s)") $role)
-      "username" .username
-      "tags" (.tags | default list)
-      "permissions" (get $.facts.permissions $role) -}}
-{{- /*
-With this checksum, a new password restarts the reconciler. Otherwise it would read the old password
-from its mounted Secret for another minute.
-*/ -}}
-{{- with .password }}{{ $_ := set $entry "checksum" (sha256sum .) }}{{ end -}}
-{{- $users = append $users (merge $entry .login) -}}
+  {{- $entry := dict
+        "role" $role
+        "path" (printf (hasKey $.Values.users $role | ternary "users.%s" "broker.auth (%s)") $role)
+        "username" .username
+        "tags" (.tags | default list)
+        "permissions" (get $.facts.permissions $role) -}}
+  {{- /*
+  With this checksum, a new password restarts the reconciler. Otherwise it would read the old password
+  from its mounted Secret for another minute.
+  */ -}}
+  {{- with .password -}}
+    {{- $_ := set $entry "checksum" (sha256sum .) -}}
+  {{- end -}}
+  {{- $users = append $users (merge $entry .login) -}}
 {{- end -}}
 {
   "version": {{ .facts.isShared | ternary "" .facts.version | toJson }},
@@ -87,51 +107,63 @@ from its mounted Secret for another minute.
 
 {{/* release.json: what the brokers should look like. It holds no secret. Usage: root */}}
 {{- define "rabbitmq-workers.state.release" -}}
-{{- $broker := .Values.broker -}}
-{{- $hosts := list -}}
-{{- range $ordinal := until ($broker.enabled | ternary .facts.replicas 0) -}}
-{{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
-{{- end -}}
-{{- $closedPorts := list -}}
-{{- if and $broker.tls.enabled (not $broker.tls.plainListeners) }}{{ $closedPorts = list 5672 15672 15692 }}{{ end -}}
-{{- $consumedQueues := list -}}
-{{- range $worker := .facts.workers -}}
-{{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
-{{- range .queues }}{{ $consumedQueues = append $consumedQueues (list $worker.vhost .) }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- $classicQueues := list -}}
-{{- range $name := keys .facts.queues .Values.queues | uniq | sortAlpha -}}
-{{- $type := dig $name "type" $.Values.queueDefaults.type $.Values.queues -}}
-{{- if eq $type "classic" }}{{ $classicQueues = append $classicQueues $name }}{{ end -}}
-{{- end -}}
-{{- $warnings := list -}}
-{{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
-{{- if hasPrefix "WARNING: " . }}{{ $warnings = append $warnings (trimPrefix "WARNING: " .) }}{{ end -}}
-{{- end -}}
-{{- $release := dict
-      "namespace" .Release.Namespace
-      "broker" .facts.broker
-      "hosts" $hosts
-      "owner" .facts.owner
-      "consumed_queues" (uniq $consumedQueues)
-      "warnings" $warnings -}}
-{{- with .facts.ownImageQueues }}{{ $_ := set $release "own_image_queues" . }}{{ end -}}
-{{- with include "rabbitmq-workers.state.unconsumedQueues" . | fromJsonArray -}}
-{{- $_ := set $release "unconsumed_queues" . -}}
-{{- end -}}
-{{- with $classicQueues }}{{ $_ := set $release "classic_queues" . }}{{ end -}}
-{{- if .facts.isShared -}}
-{{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
-{{- $_ := set $release "queues" (keys .facts.queues | sortAlpha) -}}
-{{- else -}}
-{{- $_ := set $release "queues" (keys .facts.queues .Values.queues | uniq | sortAlpha) -}}
-{{- $_ := set $release "version" .facts.version -}}
-{{- $_ := set $release "plugins" $broker.plugins -}}
-{{- $_ := set $release "closed_ports" $closedPorts -}}
-{{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
-{{- end -}}
-{{- toPrettyJson $release -}}
+  {{- $broker := .Values.broker -}}
+  {{- $hosts := list -}}
+  {{- range $ordinal := until ($broker.enabled | ternary .facts.replicas 0) -}}
+    {{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
+  {{- end -}}
+  {{- $closedPorts := list -}}
+  {{- if and $broker.tls.enabled (not $broker.tls.plainListeners) -}}
+    {{- $closedPorts = list 5672 15672 15692 -}}
+  {{- end -}}
+  {{- $consumedQueues := list -}}
+  {{- range $worker := .facts.workers -}}
+    {{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
+      {{- range .queues -}}
+        {{- $consumedQueues = append $consumedQueues (list $worker.vhost .) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $classicQueues := list -}}
+  {{- range $name := keys .facts.queues .Values.queues | uniq | sortAlpha -}}
+    {{- $type := dig $name "type" $.Values.queueDefaults.type $.Values.queues -}}
+    {{- if eq $type "classic" -}}
+      {{- $classicQueues = append $classicQueues $name -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $warnings := list -}}
+  {{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
+    {{- if hasPrefix "WARNING: " . -}}
+      {{- $warnings = append $warnings (trimPrefix "WARNING: " .) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $release := dict
+        "namespace" .Release.Namespace
+        "broker" .facts.broker
+        "hosts" $hosts
+        "owner" .facts.owner
+        "consumed_queues" (uniq $consumedQueues)
+        "warnings" $warnings -}}
+  {{- with .facts.ownImageQueues -}}
+    {{- $_ := set $release "own_image_queues" . -}}
+  {{- end -}}
+  {{- with include "rabbitmq-workers.state.unconsumedQueues" . | fromJsonArray -}}
+    {{- $_ := set $release "unconsumed_queues" . -}}
+  {{- end -}}
+  {{- with $classicQueues -}}
+    {{- $_ := set $release "classic_queues" . -}}
+  {{- end -}}
+  {{- if .facts.isShared -}}
+    {{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
+    {{- $_ := set $release "queues" (keys .facts.queues | sortAlpha) -}}
+  {{- else -}}
+    {{- $_ := set $release "queues" (keys .facts.queues .Values.queues | uniq | sortAlpha) -}}
+    {{- $_ := set $release "version" .facts.version -}}
+    {{- $_ := set $release "plugins" $broker.plugins -}}
+    {{- $_ := set $release "closed_ports" $closedPorts -}}
+    {{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
+  {{- end -}}
+  {{- toPrettyJson $release -}}
 {{- end -}}
 
 {{/*
@@ -139,16 +171,18 @@ Prints the queues that a producer names and no consumer lists, as a JSON array o
 Usage: root
 */}}
 {{- define "rabbitmq-workers.state.unconsumedQueues" -}}
-{{- $listed := list -}}
-{{- range .facts.workers -}}
-{{- if eq .role "consumer" }}{{ $listed = concat $listed .queues }}{{ end -}}
-{{- end -}}
+  {{- $listed := list -}}
+  {{- range .facts.workers -}}
+    {{- if eq .role "consumer" -}}
+      {{- $listed = concat $listed .queues -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $queues := list -}}
-{{- range .facts.workers -}}
-{{- if and (eq .role "producer") (not (has .componentValues.queue $listed)) -}}
-{{- $queues = append $queues (list .vhost .componentValues.queue) -}}
-{{- end -}}
-{{- end -}}
-{{- uniq $queues | toJson -}}
+  {{- $queues := list -}}
+  {{- range .facts.workers -}}
+    {{- if and (eq .role "producer") (not (has .componentValues.queue $listed)) -}}
+      {{- $queues = append $queues (list .vhost .componentValues.queue) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- uniq $queues | toJson -}}
 {{- end -}}

@@ -57,5 +57,5 @@ Usage: root
 {{- end -}}
 
 {{- define "rabbitmq-workers.tools.needsCertificate" -}}
-{{- if and .Values.broker.tls.enabled .Values.broker.tls.interNode }}true{{ end -}}
+  {{- if and .Values.broker.tls.enabled .Values.broker.tls.interNode }}true{{ end -}}
 {{- end -}}

@@ -12,8 +12,8 @@ the hook and sees only this pod's health, so there the pod is ready only once th
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- if $hasTools -}}
-{{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
-{{- $_ := set $values "podAnnotations" $annotations -}}
+  {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
+  {{- $_ := set $values "podAnnotations" $annotations -}}
 {{- end -}}
 {{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.

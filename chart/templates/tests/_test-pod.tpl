@@ -89,9 +89,9 @@ Usage: the worker's RESOURCES
 {{- range $kind, $quantities := . }}
 {{- $kept := pick $quantities "cpu" "memory" "ephemeral-storage" }}
 {{- range $name, $cap := get $caps $kind | default dict }}
-{{- if gt (include "rabbitmq-workers.amount" (get $kept $name) | float64) (include "rabbitmq-workers.amount" $cap | float64) }}
-{{- $_ := set $kept $name $cap }}
-{{- end }}
+  {{- if gt (include "rabbitmq-workers.amount" (get $kept $name) | float64) (include "rabbitmq-workers.amount" $cap | float64) }}
+    {{- $_ := set $kept $name $cap }}
+  {{- end }}
 {{- end }}
 {{ $kind }}: {{ toJson $kept }}
 {{- end }}

@@ -1,6 +1,7 @@
 {{/*
-A worker without an image starts from the Python image, and an init container installs `workers` from charts/runtime/installer. The
-same container installs the requirements.txt of workerDefaults.code.files, with or without an image.
+A worker without an image starts from the Python image, and an init container installs `workers`
+from charts/runtime/installer. The same container installs the requirements.txt of
+workerDefaults.code.files, with or without an image.
 */}}
 
 {{/*
@@ -8,32 +9,36 @@ Prints the variables, such as PYTHONPATH, by which a worker finds its code and p
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.installer.paths" -}}
-{{- $folders := list -}}
-{{- if .codeFiles }}{{ $folders = append $folders "/src" }}{{ end -}}
-{{- if and .hasImage .installs }}{{ $folders = append $folders "/opt/packages/site-packages" }}{{ end -}}
+  {{- $folders := list -}}
+  {{- if .codeFiles -}}
+    {{- $folders = append $folders "/src" -}}
+  {{- end -}}
+  {{- if and .hasImage .installs -}}
+    {{- $folders = append $folders "/opt/packages/site-packages" -}}
+  {{- end -}}
 
-{{- $env := dict -}}
-{{- if or $folders (not .hasImage) -}}
-{{- $_ := set $env "PYTHONPATH" (append $folders "/app" | join ":") -}}
-{{- end -}}
-{{- if not .hasImage -}}
-{{- $_ := set $env "PATH" "/opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" -}}
-{{- /* The Python image has no bytecode and is read-only, so cache bytecode in the volume. */ -}}
-{{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
-{{- end -}}
+  {{- $env := dict -}}
+  {{- if or $folders (not .hasImage) -}}
+    {{- $_ := set $env "PYTHONPATH" (append $folders "/app" | join ":") -}}
+  {{- end -}}
+  {{- if not .hasImage -}}
+    {{- $_ := set $env "PATH" "/opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" -}}
+    {{- /* The Python image has no bytecode and is read-only, so cache bytecode in the volume. */ -}}
+    {{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
+  {{- end -}}
 
-{{- /*
-If the worker's env sets PATH or PYTHONPATH to a non-empty string, put it before the chart's value.
-Anything else that it sets for these three variables replaces the chart's value.
-*/ -}}
-{{- range $name, $own := pick .componentValues.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
-{{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
-{{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
-{{- else -}}
-{{- $_ := unset $env $name -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $env -}}
+  {{- /*
+  If the worker's env sets PATH or PYTHONPATH to a non-empty string, put it before the chart's
+  value. Anything else that it sets for these three variables replaces the chart's value.
+  */ -}}
+  {{- range $name, $own := pick .componentValues.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
+    {{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
+      {{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
+    {{- else -}}
+      {{- $_ := unset $env $name -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $env -}}
 {{- end -}}
 
 {{/*
@@ -43,14 +48,20 @@ Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.installer.container" -}}
 {{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}
-{{- if not .hasImage }}{{ $command = append $command "--workers" }}{{ end -}}
-{{- if hasKey .codeFiles "requirements.txt" }}{{ $command = append $command "--requirements=/src/requirements.txt" }}{{ end -}}
+{{- if not .hasImage -}}
+  {{- $command = append $command "--workers" -}}
+{{- end -}}
+{{- if hasKey .codeFiles "requirements.txt" -}}
+  {{- $command = append $command "--requirements=/src/requirements.txt" -}}
+{{- end -}}
 
 {{- $env := dict -}}
-{{- with .root.Values.workerDefaults.packageIndex.url }}{{ $_ := set $env "PIP_INDEX_URL" . }}{{ end -}}
+{{- with .root.Values.workerDefaults.packageIndex.url -}}
+  {{- $_ := set $env "PIP_INDEX_URL" . -}}
+{{- end -}}
 {{- with .root.Values.workerDefaults.packageIndex.existingSecret -}}
-{{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
-{{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
+  {{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
+  {{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
 {{- end -}}
 - name: install
   terminationMessagePolicy: FallbackToLogsOnError
@@ -62,7 +73,7 @@ A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py
 Usage: PATH
 */}}
 {{- define "rabbitmq-workers.codeFiles.key" -}}
-{{ sha256sum . | trunc 8 }}-{{ regexReplaceAll "[^-.\\w]" . "_" | trunc -200 }}
+  {{ sha256sum . | trunc 8 }}-{{ regexReplaceAll "[^-.\\w]" . "_" | trunc -200 }}
 {{- end -}}
 
 {{/*

@@ -12,39 +12,41 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
                           worker's own Secret, which secret.yaml creates
 */}}
 {{- define "rabbitmq-workers.worker.connection" -}}
-{{- $facts := .root.facts -}}
-{{- $external := .root.Values.externalBroker -}}
-{{- $connection := dict "urlFrom" (dict "secret" (include "rabbitmq-workers.componentName" .) "key" "MQ_URL") -}}
+  {{- $facts := .root.facts -}}
+  {{- $external := .root.Values.externalBroker -}}
+  {{- $connection := dict "urlFrom" (dict "secret" (include "rabbitmq-workers.componentName" .) "key" "MQ_URL") -}}
 
-{{- if .componentValues.existingSecret -}}
-{{- $connection = dict -}}
+  {{- if .componentValues.existingSecret -}}
+    {{- $connection = dict -}}
 
-{{- else if .root.Values.broker.enabled -}}
-{{- /* Fall back to `worker` for an unknown user, so that checks.login can report it. */ -}}
-{{- $user := get $facts.users .user | default $facts.users.worker -}}
-{{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
-{{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port (include "rabbitmq-workers.vhostPath" .vhost) -}}
-{{- if .hasFramework -}}
-{{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
-{{- $_ := set $connection "credentials" $user.login -}}
-{{- else if $user.existingSecret -}}
-{{- $_ := set $connection "urlFrom" (dict "secret" $user.existingSecret "key" "connection_string") -}}
-{{- else -}}
-{{- $_ := set $connection "url" (printf "%s:%s@%s" $start (include "rabbitmq-workers.percentEncoded" $user.password) $address) -}}
-{{- end -}}
+  {{- else if .root.Values.broker.enabled -}}
+    {{- /* Fall back to `worker` for an unknown user, so that checks.login can report it. */ -}}
+    {{- $user := get $facts.users .user | default $facts.users.worker -}}
+    {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
+    {{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port (include "rabbitmq-workers.vhostPath" .vhost) -}}
+    {{- if .hasFramework -}}
+      {{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
+      {{- $_ := set $connection "credentials" $user.login -}}
+    {{- else if $user.existingSecret -}}
+      {{- $_ := set $connection "urlFrom" (dict "secret" $user.existingSecret "key" "connection_string") -}}
+    {{- else -}}
+      {{- $_ := set $connection "url" (printf "%s:%s@%s" $start (include "rabbitmq-workers.percentEncoded" $user.password) $address) -}}
+    {{- end -}}
 
-{{- else if $external.url -}}
-{{- $url := $external.url -}}
-{{- with .vhost }}{{ $url = print (regexFind "^[a-z]+://[^/]+" $url) (include "rabbitmq-workers.vhostPath" .) }}{{ end -}}
-{{- $_ := set $connection "url" $url -}}
-{{- with $external.existingSecret -}}
-{{- $_ := set $connection "credentials" (dict "secret" . "usernameKey" $external.secretKeys.username "passwordKey" $external.secretKeys.password) -}}
-{{- end -}}
+  {{- else if $external.url -}}
+    {{- $url := $external.url -}}
+    {{- with .vhost -}}
+      {{- $url = print (regexFind "^[a-z]+://[^/]+" $url) (include "rabbitmq-workers.vhostPath" .) -}}
+    {{- end -}}
+    {{- $_ := set $connection "url" $url -}}
+    {{- with $external.existingSecret -}}
+      {{- $_ := set $connection "credentials" (dict "secret" . "usernameKey" $external.secretKeys.username "passwordKey" $external.secretKeys.password) -}}
+    {{- end -}}
 
-{{- else if $external.existingSecret -}}
-{{- $_ := set $connection "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
-{{- end -}}
-{{- toJson $connection -}}
+  {{- else if $external.existingSecret -}}
+    {{- $_ := set $connection "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
+  {{- end -}}
+  {{- toJson $connection -}}
 {{- end -}}
 
 {{/*
@@ -59,11 +61,11 @@ Prints the workers' TLS settings as YAML. Both fields are empty if the system's 
 {{- $clientSecret := and $keys.certificate $external.existingSecret -}}
 {{- $serverName := $external.serverName -}}
 {{- if .Values.broker.enabled -}}
-{{- $tls := .Values.broker.tls -}}
-{{- $keys = .facts.tls.keys -}}
-{{- $caSecret = and $tls.enabled .facts.tls.server -}}
-{{- $clientSecret = and $tls.enabled $tls.verifyClients .facts.tls.client -}}
-{{- $serverName = .facts.tls.serverName -}}
+  {{- $tls := .Values.broker.tls -}}
+  {{- $keys = .facts.tls.keys -}}
+  {{- $caSecret = and $tls.enabled .facts.tls.server -}}
+  {{- $clientSecret = and $tls.enabled $tls.verifyClients .facts.tls.client -}}
+  {{- $serverName = .facts.tls.serverName -}}
 {{- end -}}
 {{- $hasCa := and $caSecret $keys.ca -}}
 env:
@@ -99,34 +101,36 @@ volume. The test pod and the CronJobs keep such a volume.
 Usage: dict "worker" SCOPE "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.needsVolume" -}}
-{{- $values := .worker.componentValues -}}
-{{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
-{{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
-{{- range $path := $paths -}}
-{{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
-{{- end -}}
-{{- end -}}
+  {{- $values := .worker.componentValues -}}
+  {{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
+  {{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
+    {{- range $path := $paths -}}
+      {{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints the virtual host in externalBroker.url; nothing if the URL is in a Secret, or invalid. Usage: root */}}
 {{- define "rabbitmq-workers.externalVhost" -}}
-{{- $url := .Values.externalBroker.url -}}
-{{- if regexMatch "^[a-z]+://[^/]+(/([^/?#%[:cntrl:]]|%[0-9a-fA-F]{2})*)?$" $url -}}
-{{- $path := regexReplaceAll "^[a-z]+://[^/]+/?" $url "" -}}
-{{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
-{{- end -}}
+  {{- $url := .Values.externalBroker.url -}}
+  {{- if regexMatch "^[a-z]+://[^/]+(/([^/?#%[:cntrl:]]|%[0-9a-fA-F]{2})*)?$" $url -}}
+    {{- $path := regexReplaceAll "^[a-z]+://[^/]+/?" $url "" -}}
+    {{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints the ports in externalBroker.url as a JSON array of strings. Usage: root */}}
 {{- define "rabbitmq-workers.externalPorts" -}}
-{{- $ports := list -}}
-{{- with .Values.externalBroker.url -}}
-{{- $defaultPort := "5672" -}}
-{{- if hasPrefix "amqps:" . }}{{ $defaultPort = "5671" }}{{ end -}}
-{{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
-{{- range $hosts -}}
-{{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
-{{- end -}}
-{{- end -}}
-{{- uniq $ports | toJson -}}
+  {{- $ports := list -}}
+  {{- with .Values.externalBroker.url -}}
+    {{- $defaultPort := "5672" -}}
+    {{- if hasPrefix "amqps:" . -}}
+      {{- $defaultPort = "5671" -}}
+    {{- end -}}
+    {{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
+    {{- range $hosts -}}
+      {{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- uniq $ports | toJson -}}
 {{- end -}}

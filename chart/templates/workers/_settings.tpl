@@ -16,7 +16,7 @@ Prints the name of an option's environment variable, such as MQ_BATCH_WAIT for b
 Usage: KEY
 */}}
 {{- define "rabbitmq-workers.worker.variable" -}}
-MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
+  MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
 {{- end -}}
 
 {{/* The data of a worker's ConfigMap. toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
@@ -67,7 +67,7 @@ MQ_SOURCE: {{ quote $values.source }}
 {{- else }}
 {{- $queues := dict }}
 {{- range .queues }}
-{{- $_ := set $queues . (include "rabbitmq-workers.worker.queueEntry" (dict "worker" $ "name" .) | fromJson) }}
+  {{- $_ := set $queues . (include "rabbitmq-workers.worker.queueEntry" (dict "worker" $ "name" .) | fromJson) }}
 {{- end }}
 MQ_QUEUES: {{ toJson $queues | quote }}
 MQ_HANDLER: {{ quote $values.handler }}
@@ -85,33 +85,45 @@ Prints a queue's entry in MQ_QUEUES as JSON. Its settings override those of the 
 Usage: dict "worker" SCOPE "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.queueEntry" -}}
-{{- $root := .worker.root -}}
-{{- $entry := dict -}}
-{{- if $root.facts.hasReconciler -}}
-{{- if dig .name "adopt" true $root.Values.queues }}{{ $_ := set $entry "MQ_INSPECT_QUEUE" false }}{{ end -}}
-{{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
-{{- with $target.exchange }}{{ $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . }}{{ end -}}
-{{- with $target.routingKey }}{{ $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . }}{{ end -}}
-{{- if eq (dig .name "arguments" "x-single-active-consumer" false $root.facts.queues | toJson) "true" -}}
-{{- $_ := set $entry "MQ_SINGLE_ACTIVE_CONSUMER" true -}}
-{{- end -}}
-{{- /*
-The only consumed queue that `.facts.queues` lacks is a dead-letter queue, NAME.dead. Retry its
-messages forever, because they have nowhere else to go.
-*/ -}}
-{{- if not (hasKey $root.facts.queues .name) }}{{ $_ := set $entry "MQ_RETRIES" -1 }}{{ end -}}
-{{- end -}}
-{{- /*
-A variable in the worker's `env` wins over what the chart derived above. Users need that when they
-have replaced the queue's policy with their own.
-*/ -}}
-{{- range $variable, $_ := .worker.componentValues.env }}{{ $_ := unset $entry $variable }}{{ end -}}
+  {{- $root := .worker.root -}}
+  {{- $entry := dict -}}
+  {{- if $root.facts.hasReconciler -}}
+    {{- if dig .name "adopt" true $root.Values.queues -}}
+      {{- $_ := set $entry "MQ_INSPECT_QUEUE" false -}}
+    {{- end -}}
+    {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
+    {{- with $target.exchange -}}
+      {{- $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . -}}
+    {{- end -}}
+    {{- with $target.routingKey -}}
+      {{- $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . -}}
+    {{- end -}}
+    {{- if eq (dig .name "arguments" "x-single-active-consumer" false $root.facts.queues | toJson) "true" -}}
+      {{- $_ := set $entry "MQ_SINGLE_ACTIVE_CONSUMER" true -}}
+    {{- end -}}
+    {{- /*
+    The only consumed queue that `.facts.queues` lacks is a dead-letter queue, NAME.dead. Retry its
+    messages forever, because they have nowhere else to go.
+    */ -}}
+    {{- if not (hasKey $root.facts.queues .name) -}}
+      {{- $_ := set $entry "MQ_RETRIES" -1 -}}
+    {{- end -}}
+  {{- end -}}
+  {{- /*
+  A variable in the worker's `env` wins over what the chart derived above. Users need that when they
+  have replaced the queue's policy with their own.
+  */ -}}
+  {{- range $variable, $_ := .worker.componentValues.env -}}
+    {{- $_ := unset $entry $variable -}}
+  {{- end -}}
 
-{{- $queue := get .worker.root.Values.queues .name | default dict -}}
-{{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
-{{- if hasKey $queue $key }}{{ $_ := set $entry (include "rabbitmq-workers.worker.variable" $key) (get $queue $key) }}{{ end -}}
-{{- end -}}
-{{- toJson $entry -}}
+  {{- $queue := get .worker.root.Values.queues .name | default dict -}}
+  {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
+    {{- if hasKey $queue $key -}}
+      {{- $_ := set $entry (include "rabbitmq-workers.worker.variable" $key) (get $queue $key) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $entry -}}
 {{- end -}}
 
 {{/*
@@ -121,31 +133,37 @@ empty if the target is the queue NAME.dead, which is the consumer's default.
 Usage: dict "root" $ "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.deadLetterTarget" -}}
-{{- $queue := get .root.facts.queues .name | default dict -}}
-{{- $deadLetter := $queue.deadLetter | default dict -}}
-{{- $dead := printf "%s.dead" .name -}}
-{{- $hasDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue -}}
+  {{- $queue := get .root.facts.queues .name | default dict -}}
+  {{- $deadLetter := $queue.deadLetter | default dict -}}
+  {{- $dead := printf "%s.dead" .name -}}
+  {{- $hasDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue -}}
 
-{{- $exchange := $hasDeadLetterQueue | empty | ternary ($deadLetter.exchange | default "") $dead -}}
-{{- $routingKey := $deadLetter.queue | default "" -}}
-{{- if $exchange }}{{ $routingKey = $deadLetter.routingKey | default "" }}{{ end -}}
-{{- $exchange = dig "arguments" "x-dead-letter-exchange" $exchange $queue | toString -}}
-{{- $routingKey = dig "arguments" "x-dead-letter-routing-key" $routingKey $queue | toString -}}
+  {{- $exchange := $hasDeadLetterQueue | empty | ternary ($deadLetter.exchange | default "") $dead -}}
+  {{- $routingKey := $deadLetter.queue | default "" -}}
+  {{- if $exchange -}}
+    {{- $routingKey = $deadLetter.routingKey | default "" -}}
+  {{- end -}}
+  {{- $exchange = dig "arguments" "x-dead-letter-exchange" $exchange $queue | toString -}}
+  {{- $routingKey = dig "arguments" "x-dead-letter-routing-key" $routingKey $queue | toString -}}
 
-{{- /*
-Publish straight to the queue NAME.dead, unless the exchange of that name has other bindings.
-Using the exchange takes write permission on NAME.dead. The worker already has read permission on
-that name, and both together would let it unbind the queue from the exchange.
-*/ -}}
-{{- $isDefault := and $hasDeadLetterQueue (eq $exchange $dead) -}}
-{{- range .root.facts.bindings }}{{ if eq .source $exchange }}{{ $isDefault = false }}{{ end }}{{ end -}}
+  {{- /*
+  Publish straight to the queue NAME.dead, unless the exchange of that name has other bindings.
+  Using the exchange takes write permission on NAME.dead. The worker already has read permission on
+  that name, and both together would let it unbind the queue from the exchange.
+  */ -}}
+  {{- $isDefault := and $hasDeadLetterQueue (eq $exchange $dead) -}}
+  {{- range .root.facts.bindings -}}
+    {{- if eq .source $exchange -}}
+      {{- $isDefault = false -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $target := dict -}}
-{{- if and $exchange (not $isDefault) -}}
-{{- $target = dict "exchange" $exchange "routingKey" $routingKey -}}
-{{- else if not (or $exchange (has $routingKey (list "" $dead .name))) -}}
-{{- /* The condition excludes the queue itself, which the worker would refuse as a target. */ -}}
-{{- $target = dict "routingKey" $routingKey -}}
-{{- end -}}
-{{- toJson $target -}}
+  {{- $target := dict -}}
+  {{- if and $exchange (not $isDefault) -}}
+    {{- $target = dict "exchange" $exchange "routingKey" $routingKey -}}
+  {{- else if not (or $exchange (has $routingKey (list "" $dead .name))) -}}
+    {{- /* The condition excludes the queue itself, which the worker would refuse as a target. */ -}}
+    {{- $target = dict "routingKey" $routingKey -}}
+  {{- end -}}
+  {{- toJson $target -}}
 {{- end -}}

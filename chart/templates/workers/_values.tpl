@@ -1,10 +1,10 @@
 {{/* The keys of a worker that only one role has, separated by spaces. Usage: ROLE */}}
 {{- define "rabbitmq-workers.worker.roleKeys" -}}
-{{- if eq . "consumer" -}}
-handler queues {{ include "rabbitmq-workers.worker.queueOptions" . | fromYaml | keys | sortAlpha | join " " }}
-{{- else -}}
-queue source rate kind maxUnconfirmed maxBody
-{{- end -}}
+  {{- if eq . "consumer" -}}
+    handler queues {{ include "rabbitmq-workers.worker.queueOptions" . | fromYaml | keys | sortAlpha | join " " }}
+  {{- else -}}
+    queue source rate kind maxUnconfirmed maxBody
+  {{- end -}}
 {{- end -}}
 
 {{/*
@@ -14,55 +14,67 @@ own choice, the conflicting default is removed first.
 Usage: {root, role, own}
 */}}
 {{- define "rabbitmq-workers.worker.mergeValues" -}}
-{{- $own := deepCopy .own -}}
-{{- $defaults := deepCopy (omit .root.Values.workerDefaults "code") -}}
+  {{- $own := deepCopy .own -}}
+  {{- $defaults := deepCopy (omit .root.Values.workerDefaults "code") -}}
 
-{{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" -}}
-{{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " -}}
-{{- $_ := unset $defaults . -}}
-{{- $_ := unset $own . -}}
-{{- end -}}
+  {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" -}}
+  {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " -}}
+    {{- $_ := unset $defaults . -}}
+    {{- $_ := unset $own . -}}
+  {{- end -}}
 
-{{- /* For these keys, null means "inherit", as in values.yaml. */ -}}
-{{- range $key := list "enabled" "replicas" "existingSecret" -}}
-{{- if kindIs "invalid" (index $own $key) }}{{ $_ := unset $own $key }}{{ end -}}
-{{- end -}}
+  {{- /* For these keys, null means "inherit", as in values.yaml. */ -}}
+  {{- range $key := list "enabled" "replicas" "existingSecret" -}}
+    {{- if kindIs "invalid" (index $own $key) -}}
+      {{- $_ := unset $own $key -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- /*
-A worker with its own repository inherits nothing of the default image. An inherited digest would
-select the default image, whatever the repository is.
-*/ -}}
-{{- if dig "image" "repository" "" $own -}}
-{{- $_ := set $defaults "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" "IfNotPresent") -}}
-{{- end -}}
+  {{- /*
+  A worker with its own repository inherits nothing of the default image. An inherited digest would
+  select the default image, whatever the repository is.
+  */ -}}
+  {{- if dig "image" "repository" "" $own -}}
+    {{- $_ := set $defaults "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" "IfNotPresent") -}}
+  {{- end -}}
 
-{{- /*
-`user` and `existingSecret` each provide the login, so setting one cancels the other's default.
-*/ -}}
-{{- if $own.user }}{{ $_ := set $defaults "existingSecret" "" }}{{ end -}}
-{{- if $own.existingSecret }}{{ $_ := set $defaults "user" "" }}{{ end -}}
+  {{- /*
+  `user` and `existingSecret` each provide the login, so setting one cancels the other's default.
+  */ -}}
+  {{- if $own.user -}}
+    {{- $_ := set $defaults "existingSecret" "" -}}
+  {{- end -}}
+  {{- if $own.existingSecret -}}
+    {{- $_ := set $defaults "user" "" -}}
+  {{- end -}}
 
-{{- /* A Job inherits neither autoscaling nor a disruption budget. */ -}}
-{{- if eq ($own.kind | default $defaults.kind) "Job" -}}
-{{- $_ := set $defaults.autoscaling "type" "none" -}}
-{{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
-{{- end -}}
+  {{- /* A Job inherits neither autoscaling nor a disruption budget. */ -}}
+  {{- if eq ($own.kind | default $defaults.kind) "Job" -}}
+    {{- $_ := set $defaults.autoscaling "type" "none" -}}
+    {{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
+  {{- end -}}
 
-{{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe or hook. */ -}}
-{{- if eq (dig "strategy" "type" "" $own | toString) "Recreate" }}{{ $_ := set $defaults "strategy" dict }}{{ end -}}
-{{- range $name, $_ := $own.env }}{{ $_ := unset $defaults.env $name }}{{ end -}}
-{{- range $name, $_ := $own.lifecycle }}{{ $_ := unset $defaults.lifecycle $name }}{{ end -}}
-{{- range $name, $probe := pick $own "startupProbe" "readinessProbe" "livenessProbe" -}}
-{{- if and $probe (or $probe.httpGet $probe.exec $probe.tcpSocket $probe.grpc) -}}
-{{- $timing := omit (get $defaults $name | default dict) "httpGet" "exec" "tcpSocket" "grpc" -}}
-{{- $_ := set $defaults $name $timing -}}
-{{- end -}}
-{{- end -}}
+  {{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe or hook. */ -}}
+  {{- if eq (dig "strategy" "type" "" $own | toString) "Recreate" -}}
+    {{- $_ := set $defaults "strategy" dict -}}
+  {{- end -}}
+  {{- range $name, $_ := $own.env -}}
+    {{- $_ := unset $defaults.env $name -}}
+  {{- end -}}
+  {{- range $name, $_ := $own.lifecycle -}}
+    {{- $_ := unset $defaults.lifecycle $name -}}
+  {{- end -}}
+  {{- range $name, $probe := pick $own "startupProbe" "readinessProbe" "livenessProbe" -}}
+    {{- if and $probe (or $probe.httpGet $probe.exec $probe.tcpSocket $probe.grpc) -}}
+      {{- $timing := omit (get $defaults $name | default dict) "httpGet" "exec" "tcpSocket" "grpc" -}}
+      {{- $_ := set $defaults $name $timing -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $_ := set $own "envFrom" (concat $defaults.envFrom ($own.envFrom | default list)) -}}
-{{- $values := mergeOverwrite $defaults $own -}}
-{{- include "rabbitmq-workers.dropNulls" $values -}}
-{{- $_ := set . "componentValues" $values -}}
+  {{- $_ := set $own "envFrom" (concat $defaults.envFrom ($own.envFrom | default list)) -}}
+  {{- $values := mergeOverwrite $defaults $own -}}
+  {{- include "rabbitmq-workers.dropNulls" $values -}}
+  {{- $_ := set . "componentValues" $values -}}
 {{- end -}}
 
 {{/*
@@ -72,10 +84,10 @@ values.yaml, because a template couldn't tell them from a request that the user 
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.requestMemory" -}}
-{{- $resources := .componentValues.resources -}}
-{{- $ownRequests := (.own.resources).requests | default dict -}}
-{{- if and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) (not (hasKey $ownRequests "memory")) -}}
-{{- $limit := dig "limits" "memory" "256Mi" $resources -}}
-{{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
-{{- end -}}
+  {{- $resources := .componentValues.resources -}}
+  {{- $ownRequests := (.own.resources).requests | default dict -}}
+  {{- if and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) (not (hasKey $ownRequests "memory")) -}}
+    {{- $limit := dig "limits" "memory" "256Mi" $resources -}}
+    {{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
+  {{- end -}}
 {{- end -}}

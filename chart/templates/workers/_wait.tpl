@@ -9,8 +9,8 @@ Usage: SCOPE
 {{- $env := dict "MQ_URL" $url -}}
 {{- /* Optional, because an old revision's pod may start after an upgrade has removed its key. */ -}}
 {{- range $name, $key := dict "QUEUES" "queues" "CONFIGURE" (print "configure." .component) -}}
-{{- $reference := dict "name" (print $facts.fullname "-worker-queues") "key" $key "optional" true -}}
-{{- $_ := set $env $name (dict "configMapKeyRef" $reference) -}}
+  {{- $reference := dict "name" (print $facts.fullname "-worker-queues") "key" $key "optional" true -}}
+  {{- $_ := set $env $name (dict "configMapKeyRef" $reference) -}}
 {{- end -}}
 
 {{- /*
@@ -19,8 +19,8 @@ a non-root USER, but the Python image runs as root, which runAsNonRoot refuses.
 */ -}}
 {{- $values := pick .componentValues "resources" "securityContext" | deepCopy -}}
 {{- if not (hasKey (.componentValues.podSecurityContext | default dict) "runAsUser") -}}
-{{- $user := pick ($facts.admin.podSecurityContext | default dict) "runAsUser" -}}
-{{- $values = merge $values (dict "securityContext" $user) -}}
+  {{- $user := pick ($facts.admin.podSecurityContext | default dict) "runAsUser" -}}
+  {{- $values = merge $values (dict "securityContext" $user) -}}
 {{- end -}}
 
 - name: wait-for-broker

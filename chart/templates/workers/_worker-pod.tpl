@@ -2,14 +2,16 @@
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $scope := merge (dict "configMap" (include "rabbitmq-workers.componentName" .)) . -}}
 {{- if .hasFramework -}}
-{{- /* Kubernetes expands $(NAME) in `env`, and reads $$ as a dollar sign. */ -}}
-{{- $_ := set $scope "codeSettings" (include "rabbitmq-workers.worker.codeSettings" . | replace "$" "$$" | fromYaml) -}}
+  {{- /* Kubernetes expands $(NAME) in `env`, and reads $$ as a dollar sign. */ -}}
+  {{- $_ := set $scope "codeSettings" (include "rabbitmq-workers.worker.codeSettings" . | replace "$" "$$" | fromYaml) -}}
 {{- end -}}
 
 {{- /* Remove the password before hashing the URL, so that a new password restarts no pod. */ -}}
 {{- $address := regexReplaceAll "(//[^:@/]*):[^@/]*@" (.connection.url | default "") "${1}@" -}}
 {{- $checksums := dict "configmap" (include "rabbitmq-workers.worker.settings" .) "address" $address -}}
-{{- if not .hasImage }}{{ $_ := set $checksums "installer" .root.facts.installer.checksum }}{{ end -}}
+{{- if not .hasImage -}}
+  {{- $_ := set $checksums "installer" .root.facts.installer.checksum -}}
+{{- end -}}
 
 {{- $annotations := and .isJob (include "rabbitmq-workers.vault.withoutSidecar" . | fromYaml) -}}
 metadata:
@@ -66,10 +68,10 @@ the probes that have a handler in the values remain.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.probes" -}}
-{{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
-{{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
-{{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live -}}
-{{- include "rabbitmq-workers.probes" (dict "componentValues" .componentValues "handlers" $handlers) -}}
+  {{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
+  {{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
+  {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live -}}
+  {{- include "rabbitmq-workers.probes" (dict "componentValues" .componentValues "handlers" $handlers) -}}
 {{- end -}}
 
 {{/*
@@ -96,15 +98,15 @@ workingDir: /src
 {{- $secret := .componentValues.existingSecret }}
 {{- $url := dict }}
 {{- with and (not .hasFramework) .connection.urlFrom }}
-{{- /*
-With `framework: none`, MQ_URL is a variable. Pass it through envFrom where possible: an entry in
-`env` would silently override an MQ_URL from the worker's own envFrom.
-*/}}
-{{- if and $.connection.url (not (hasKey $.componentValues.env "MQ_URL")) }}
-{{- $secret = .secret }}
-{{- else }}
-{{- $url = dict "MQ_URL" (dict "secretKeyRef" (dict "name" .secret "key" .key)) }}
-{{- end }}
+  {{- /*
+  With `framework: none`, MQ_URL is a variable. Pass it through envFrom where possible: an entry in
+  `env` would silently override an MQ_URL from the worker's own envFrom.
+  */}}
+  {{- if and $.connection.url (not (hasKey $.componentValues.env "MQ_URL")) }}
+    {{- $secret = .secret }}
+  {{- else }}
+    {{- $url = dict "MQ_URL" (dict "secretKeyRef" (dict "name" .secret "key" .key)) }}
+  {{- end }}
 {{- end }}
 {{- if or .configMap .componentValues.existingSecret .componentValues.envFrom }}
 envFrom:

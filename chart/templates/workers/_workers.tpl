@@ -19,37 +19,41 @@
 
 {{/* Adds to a worker the fields above that depend only on its own values. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.describe" -}}
-{{- $image := .componentValues.image -}}
-{{- /* Flux appends +DIGEST to the chart's version. */ -}}
-{{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
+  {{- $image := .componentValues.image -}}
+  {{- /* Flux appends +DIGEST to the chart's version. */ -}}
+  {{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
 
-{{- /*
-In a git checkout, the default image is a placeholder without a registry: only publishing the chart
-fills that in. Workers with the placeholder start from the Python image.
-*/ -}}
-{{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
-{{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") -}}
-{{- if not $hasImage -}}
-{{- $image = .root.Values.reconciler.image -}}
-{{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
-{{- end -}}
+  {{- /*
+  In a git checkout, the default image is a placeholder without a registry: only publishing the
+  chart fills that in. Workers with the placeholder start from the Python image.
+  */ -}}
+  {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
+  {{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") -}}
+  {{- if not $hasImage -}}
+    {{- $image = .root.Values.reconciler.image -}}
+    {{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
+  {{- end -}}
 
-{{- $hasFramework := ne .componentValues.framework "none" -}}
-{{- $codeFiles := $hasFramework | ternary .root.facts.codeFiles dict -}}
-{{- $ports := $hasFramework | ternary (list (dict "name" "metrics" "containerPort" 8080)) .componentValues.ports -}}
-{{- range $ports }}{{ if eq .name "metrics" }}{{ $_ := set $ "metricsPort" (int .containerPort) }}{{ end }}{{ end -}}
-{{- $_ := merge . (dict
-      "ports" $ports
-      "hasFramework" $hasFramework
-      "codeFiles" $codeFiles
-      "queues" (.componentValues.queues | default (list .componentValues.queue))
-      "user" (.componentValues.user | default "worker")
-      "usesOwnBroker" (and .root.Values.broker.enabled (not .componentValues.existingSecret))
-      "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
-      "pullPolicy" $image.pullPolicy
-      "hasImage" $hasImage
-      "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
-      "isJob" (eq (.componentValues.kind | default "") "Job")) -}}
+  {{- $hasFramework := ne .componentValues.framework "none" -}}
+  {{- $codeFiles := $hasFramework | ternary .root.facts.codeFiles dict -}}
+  {{- $ports := $hasFramework | ternary (list (dict "name" "metrics" "containerPort" 8080)) .componentValues.ports -}}
+  {{- range $ports -}}
+    {{- if eq .name "metrics" -}}
+      {{- $_ := set $ "metricsPort" (int .containerPort) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := merge . (dict
+        "ports" $ports
+        "hasFramework" $hasFramework
+        "codeFiles" $codeFiles
+        "queues" (.componentValues.queues | default (list .componentValues.queue))
+        "user" (.componentValues.user | default "worker")
+        "usesOwnBroker" (and .root.Values.broker.enabled (not .componentValues.existingSecret))
+        "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
+        "pullPolicy" $image.pullPolicy
+        "hasImage" $hasImage
+        "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
+        "isJob" (eq (.componentValues.kind | default "") "Job")) -}}
 {{- end -}}
 
 {{/*
@@ -57,27 +61,31 @@ Sets each worker's `vhost`, and prints the virtual host of each of their queues 
 Usage: root
 */}}
 {{- define "rabbitmq-workers.workers.assignVhosts" -}}
-{{- /* NAME.dead is in the virtual host of NAME. */ -}}
-{{- $deadVhosts := dict -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- $_ := set $deadVhosts (printf "%s.dead" $name) $queue.vhost -}}
-{{- end -}}
-{{- range $worker := .facts.workers -}}
-{{- if and .componentValues.vhost $.Values.broker.enabled -}}
-{{- range .queues }}{{ $_ := set $deadVhosts (printf "%s.dead" .) $worker.componentValues.vhost }}{{ end -}}
-{{- end -}}
-{{- end -}}
+  {{- /* NAME.dead is in the virtual host of NAME. */ -}}
+  {{- $deadVhosts := dict -}}
+  {{- range $name, $queue := .Values.queues -}}
+    {{- $_ := set $deadVhosts (printf "%s.dead" $name) $queue.vhost -}}
+  {{- end -}}
+  {{- range $worker := .facts.workers -}}
+    {{- if and .componentValues.vhost $.Values.broker.enabled -}}
+      {{- range .queues -}}
+        {{- $_ := set $deadVhosts (printf "%s.dead" .) $worker.componentValues.vhost -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
 
-{{- $default := .Values.broker.enabled | ternary "/" "" -}}
-{{- $vhosts := dict -}}
-{{- range .facts.workers -}}
-{{- $name := first .queues -}}
-{{- $queue := get $.Values.queues $name | default dict -}}
-{{- $vhost := or .componentValues.vhost $queue.vhost (get $deadVhosts $name) $default -}}
-{{- $_ := set . "vhost" $vhost -}}
-{{- range .queues }}{{ $_ := set $vhosts . (get $vhosts . | default $vhost) }}{{ end -}}
-{{- end -}}
-{{- toJson $vhosts -}}
+  {{- $default := .Values.broker.enabled | ternary "/" "" -}}
+  {{- $vhosts := dict -}}
+  {{- range .facts.workers -}}
+    {{- $name := first .queues -}}
+    {{- $queue := get $.Values.queues $name | default dict -}}
+    {{- $vhost := or .componentValues.vhost $queue.vhost (get $deadVhosts $name) $default -}}
+    {{- $_ := set . "vhost" $vhost -}}
+    {{- range .queues -}}
+      {{- $_ := set $vhosts . (get $vhosts . | default $vhost) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $vhosts -}}
 {{- end -}}
 
 {{/*
@@ -86,25 +94,29 @@ checkout, if the user sets a tag or digest but no registry.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.missingImage" -}}
-{{- $image := "" -}}
-{{- range .facts.workers -}}
-{{- $usesDefaultImage := and .hasImage (not .own.image) -}}
-{{- if and $usesDefaultImage (not (contains "/" .image)) (ne .pullPolicy "Never") }}{{ $image = .image }}{{ end -}}
-{{- end -}}
-{{- with $image -}}
-workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one
-{{- end -}}
+  {{- $image := "" -}}
+  {{- range .facts.workers -}}
+    {{- $usesDefaultImage := and .hasImage (not .own.image) -}}
+    {{- if and $usesDefaultImage (not (contains "/" .image)) (ne .pullPolicy "Never") -}}
+      {{- $image = .image -}}
+    {{- end -}}
+  {{- end -}}
+  {{- with $image -}}
+    workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one
+  {{- end -}}
 {{- end -}}
 
 {{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.alwaysRuns" -}}
-{{- $fewest := .componentValues.autoscaling.minReplicas -}}
-{{- if eq .componentValues.autoscaling.type "none" }}{{ $fewest = .componentValues.replicas }}{{ end -}}
-{{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
+  {{- $fewest := .componentValues.autoscaling.minReplicas -}}
+  {{- if eq .componentValues.autoscaling.type "none" -}}
+    {{- $fewest = .componentValues.replicas -}}
+  {{- end -}}
+  {{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}
 
 {{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: list $ KEY */}}
 {{- define "rabbitmq-workers.schedule.name" -}}
-{{- $name := last . | lower | replace "_" "-" | trimAll "-" -}}
-{{- include "rabbitmq-workers.fittedName" (dict "root" (first .) "name" $name "length" 52) -}}
+  {{- $name := last . | lower | replace "_" "-" | trimAll "-" -}}
+  {{- include "rabbitmq-workers.fittedName" (dict "root" (first .) "name" $name "length" 52) -}}
 {{- end -}}
