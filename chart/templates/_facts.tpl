@@ -44,15 +44,15 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 */}}
 {{- define "rabbitmq-workers.facts.values" -}}
   {{- $_ := set . "facts" (dict "queuesWithNulls" (deepCopy .Values.queues)) -}}
-  {{- /*
-  Workers keep their nulls for now: worker.mergeValues uses them to cancel inherited values.
-  */ -}}
+
+  {{- /* Workers keep their nulls for now: worker.mergeValues uses them to cancel inherited values. */ -}}
   {{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
   {{- range $name, $worker := .Values.workers -}}
     {{- if not $worker -}}
       {{- $_ := unset $.Values.workers $name -}}
     {{- end -}}
   {{- end -}}
+
   {{- with include "rabbitmq-workers.checks.templates" . | include "rabbitmq-workers.unwrap" -}}
     {{- fail (print "invalid values:" .) -}}
   {{- end -}}
@@ -68,14 +68,17 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 {{- define "rabbitmq-workers.facts.names" -}}
   {{- $_ := set .facts "fullname" (include "rabbitmq-workers.fullname" .) -}}
   {{- $_ := set .facts "broker" (printf "%s-broker" .facts.fullname) -}}
+
   {{- $_ := set .facts "releaseLabels" (toYaml (dict
         "app.kubernetes.io/name" (include "rabbitmq-workers.name" .)
         "app.kubernetes.io/instance" .Release.Name)) -}}
+
+  {{- $chart := printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." -}}
   {{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
         "app.kubernetes.io/part-of" .Chart.Name
         "app.kubernetes.io/version" .Chart.AppVersion
         "app.kubernetes.io/managed-by" .Release.Service
-        "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
+        "helm.sh/chart" $chart)) -}}
   {{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
 {{- end -}}
 
@@ -90,10 +93,12 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 {{- define "rabbitmq-workers.facts.ownership" -}}
   {{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
   {{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
+  {{- $testQueue := printf "%s.helm-test" ($isShared | ternary $owner "test") -}}
+
   {{- $_ := set .facts "isShared" $isShared -}}
   {{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
   {{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
-  {{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
+  {{- $_ := set .facts "testQueue" (.Values.tests.queue | default $testQueue) -}}
 {{- end -}}
 
 {{/*
@@ -117,12 +122,17 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
   {{- $broker := .Values.broker -}}
   {{- $_ := set .facts "replicas" (int $broker.replicas) -}}
   {{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
+
   {{- if not .facts.hasReplicas -}}
     {{- /* The ConfigMap remembers the number even if the StatefulSet was scaled to 0 or deleted. */ -}}
     {{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
-    {{- $_ := set .facts "replicas" (max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) $recorded | int) -}}
+    {{- $running := dig "spec" "replicas" 0 .facts.liveStatefulSet -}}
+    {{- $_ := set .facts "replicas" (max 1 $running $recorded | int) -}}
+
     {{- if and $broker.enabled (gt .facts.replicas 1) -}}
-      {{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" .facts.replicas) -}}
+      {{- $_ := set .facts "keptReplicas" (cat
+            "broker.replicas is not set, so the release keeps its" .facts.replicas "brokers."
+            "Did you leave out a values file? If not, set broker.replicas") -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
@@ -130,7 +140,8 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 {{/* version: the RabbitMQ version to install; empty if unknown. */}}
 {{- define "rabbitmq-workers.facts.version" -}}
   {{- $tag := .Values.broker.image.tag | default .Chart.AppVersion -}}
-  {{- $_ := set .facts "version" (.Values.broker.upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" $tag)) -}}
+  {{- $versionInTag := regexFind `^v?[0-9]+\.[0-9]+(\.[0-9]+)?` $tag -}}
+  {{- $_ := set .facts "version" (.Values.broker.upgradeGuard.version | default $versionInTag) -}}
 {{- end -}}
 
 {{/*
@@ -144,13 +155,15 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
   {{- $broker := .Values.broker -}}
   {{- $_ := set .facts "ports" (include "rabbitmq-workers.broker.ports" . | fromYamlArray) -}}
   {{- $_ := set .facts "uiPort" (index .facts.ports 1) -}}
+
   {{- if $broker.tls.enabled -}}
     {{- $_ := set .facts "listener" (dict "scheme" "amqps" "port" 5671) -}}
-    {{- $_ := set .facts "management" (dict "scheme" "https" "port" "management-tls" "number" 15671 "path" $broker.managementPath) -}}
+    {{- $_ := set .facts "management" (dict "scheme" "https" "port" "management-tls" "number" 15671) -}}
   {{- else -}}
     {{- $_ := set .facts "listener" (dict "scheme" "amqp" "port" 5672) -}}
-    {{- $_ := set .facts "management" (dict "scheme" "http" "port" "management" "number" 15672 "path" $broker.managementPath) -}}
+    {{- $_ := set .facts "management" (dict "scheme" "http" "port" "management" "number" 15672) -}}
   {{- end -}}
+  {{- $_ := set .facts.management "path" $broker.managementPath -}}
 {{- end -}}
 
 {{/*
@@ -159,6 +172,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 */}}
 {{- define "rabbitmq-workers.facts.clientService" -}}
   {{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
+
   {{- if .Values.broker.service.ports -}}
     {{- $chosen := list -}}
     {{- range .facts.ports -}}
@@ -183,15 +197,20 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
         "client" (printf "%s-client-tls" .facts.broker)
         "keys" (dict "certificate" "tls.crt" "key" "tls.key" "ca" "ca.crt") -}}
   {{- if eq $broker.tls.source "existingSecret" -}}
-    {{- $tls = dict "server" $broker.tls.existingSecret "client" $broker.tls.existingClientSecret "keys" $broker.tls.secretKeys -}}
+    {{- $tls = dict
+          "server" $broker.tls.existingSecret
+          "client" $broker.tls.existingClientSecret
+          "keys" $broker.tls.secretKeys -}}
   {{- end -}}
   {{- $_ := set .facts "tls" $tls -}}
+
   {{- if and $broker.enabled $broker.tls.enabled -}}
     {{- $_ := set $tls "serverName" $broker.tls.serverName -}}
     {{- if eq $broker.tls.source "generated" -}}
       {{- $_ := set .facts "ca" (include "rabbitmq-workers.broker.ca" . | fromJson) -}}
     {{- end -}}
   {{- end -}}
+
   {{- $_ := set .facts "clientTls" (include "rabbitmq-workers.clientTls" . | fromYaml) -}}
 {{- end -}}
 
@@ -208,11 +227,18 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
         (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
         (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
   {{- range $name, $own := .Values.workers -}}
-    {{- $all = append $all (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
+    {{- $all = append $all (dict
+          "root" $
+          "component" $name
+          "path" (printf "workers.%s" $name)
+          "role" $own.role
+          "own" $own) -}}
   {{- end -}}
+
   {{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
   {{- $code := dict "root" . "suffix" "worker-code" "content" (toJson .facts.codeFiles) -}}
   {{- $_ := set .facts "codeConfigMap" (include "rabbitmq-workers.hashedName" $code) -}}
+
   {{- $_ := set .facts "workers" list -}}
   {{- range $all -}}
     {{- include "rabbitmq-workers.worker.mergeValues" . -}}
@@ -221,6 +247,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
       {{- $_ := set $.facts "workers" (append $.facts.workers .) -}}
     {{- end -}}
   {{- end -}}
+
   {{- $_ := set .facts "queueVhosts" (include "rabbitmq-workers.workers.assignVhosts" . | fromJson) -}}
 {{- end -}}
 
@@ -236,7 +263,12 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 */}}
 {{- define "rabbitmq-workers.facts.workerGroups" -}}
   {{- $_ := merge .facts (dict
-        "frameworkWorkers" list "consumers" dict "scrapedWorkers" list "installer" dict "scaler" false) -}}
+        "frameworkWorkers" list
+        "consumers" dict
+        "scrapedWorkers" list
+        "installer" dict
+        "scaler" false) -}}
+
   {{- range $worker := .facts.workers -}}
     {{- if .hasFramework -}}
       {{- $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) -}}
@@ -249,16 +281,20 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
     {{- if .metricsPort -}}
       {{- $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) -}}
     {{- end -}}
+
     {{- if .installs -}}
       {{- $_ := set $.facts.installer "component" .component -}}
     {{- end -}}
     {{- if not .hasImage -}}
       {{- $_ := set $.facts.installer "hasArchive" true -}}
     {{- end -}}
-    {{- if and (eq .componentValues.autoscaling.type "keda") (not .componentValues.autoscaling.keda.authentication) -}}
+
+    {{- $scaling := .componentValues.autoscaling -}}
+    {{- if and (eq $scaling.type "keda") (not $scaling.keda.authentication) -}}
       {{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
     {{- end -}}
   {{- end -}}
+
   {{- if .facts.installer.hasArchive -}}
     {{- $files := .Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
     {{- $_ := set .facts.installer "checksum" (toJson $files | sha256sum) -}}
@@ -285,20 +321,27 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 This step also completes the resources in each worker's values.
 */}}
 {{- define "rabbitmq-workers.facts.resources" -}}
-  {{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
+  {{- $fromValues := dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources -}}
+  {{- $_ := set .facts "resources" (deepCopy $fromValues) -}}
+
   {{- /*
   The broker's memory request defaults to its limit. Kubernetes would do the same in the pod, but
   admission policies look for the request in the StatefulSet.
   */ -}}
   {{- $request := dig "limits" "memory" "1Gi" .facts.resources.broker -}}
   {{- $_ := merge .facts.resources.broker (dict "requests" (dict "memory" $request)) -}}
+
   {{- range $path, $resources := .facts.resources -}}
     {{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
   {{- end -}}
   {{- range .facts.workers -}}
     {{- include "rabbitmq-workers.worker.requestMemory" . -}}
-    {{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .componentValues.resources "own" .own.resources) -}}
+    {{- include "rabbitmq-workers.fitResources" (dict
+          "path" .path
+          "resources" .componentValues.resources
+          "own" .own.resources) -}}
   {{- end -}}
+
   {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
 {{- end -}}
 
@@ -319,10 +362,12 @@ This step also sets each worker's `connection`.
     {{- $auth = dict "secret" . "keys" $broker.auth.secretKeys -}}
   {{- end -}}
   {{- $_ := set .facts "auth" $auth -}}
+
   {{- $_ := set .facts "users" dict -}}
   {{- if $broker.enabled -}}
     {{- $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) -}}
   {{- end -}}
+
   {{- range .facts.workers -}}
     {{- $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) -}}
   {{- end -}}
@@ -342,18 +387,22 @@ This step also sets each worker's `connection`.
   {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
   {{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
   {{- $_ := set .facts "delayedRetryQueues" (include "rabbitmq-workers.delayedRetryQueues" . | fromJsonArray) -}}
+
   {{- $_ := set .facts "permissions" dict -}}
   {{- range $role, $user := .facts.users -}}
-    {{- $_ := set $.facts.permissions $role (include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson) -}}
+    {{- $permissions := include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson -}}
+    {{- $_ := set $.facts.permissions $role $permissions -}}
   {{- end -}}
+
   {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
   {{- $release := include "rabbitmq-workers.state.release" . | println -}}
-  {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
+  {{- $checksum := print $desired $release | sha256sum -}}
+  {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" $checksum) -}}
 {{- end -}}
 
 {{/*
-- admin: the pod settings of the reconciler, the hooks and the doctor. Most are copied from the
-  broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
+- admin: the pod settings of the reconciler, the hooks and the doctor. Most are copied from
+  the broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
   tolerations, cover these pods too.
 - preHook: the same settings, for hooks that run before an install or upgrade.
 - adminCode: the ConfigMaps with the reconciler's code, see reconciler/_admin-pod.tpl.
@@ -361,15 +410,19 @@ This step also sets each worker's `connection`.
 {{- define "rabbitmq-workers.facts.adminPods" -}}
   {{- $broker := .Values.broker -}}
   {{- $own := .Values.reconciler -}}
-  {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "componentValues" $broker) -}}
+
+  {{- $brokerScope := dict "root" . "component" "broker" "componentValues" $broker -}}
+  {{- $account := include "rabbitmq-workers.serviceAccountName" $brokerScope -}}
   {{- if .facts.isShared -}}
     {{- $account = printf "%s-reconciler" .facts.fullname -}}
   {{- end -}}
+
   {{- /* These pods must resolve an external broker's name as the workers do. */ -}}
   {{- $worker := dict -}}
   {{- if .facts.isShared -}}
     {{- $worker = (first .facts.workers | default dict).componentValues | default .Values.workerDefaults -}}
   {{- end -}}
+
   {{- $_ := set .facts "admin" (dict
         "resources" .facts.resources.reconciler
         "podLabels" $own.podLabels
@@ -386,16 +439,20 @@ This step also sets each worker's `connection`.
         "dnsPolicy" ($broker.dnsPolicy | default $worker.dnsPolicy)
         "serviceAccount" (dict "create" false "name" $account "automount" false)
         "terminationGracePeriodSeconds" 5) -}}
+
   {{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
   {{- $noAccount := dict "create" false "name" "" "automount" false -}}
   {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
-  {{- $_ := set .facts "adminCode" (include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml) -}}
+
+  {{- $configMaps := include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml -}}
+  {{- $_ := set .facts "adminCode" $configMaps -}}
 {{- end -}}
 
 {{/* brokerFiles: the files in the brokers' ConfigMap whose change restarts them. */}}
 {{- define "rabbitmq-workers.facts.brokerFiles" -}}
   {{- $configMap := include (print .Template.BasePath "/broker/configmap.yaml") . | fromYaml -}}
-  {{- $_ := set .facts "brokerFiles" (omit ($configMap.data | default dict) "replicas" "version" "management-url") -}}
+  {{- $files := $configMap.data | default dict -}}
+  {{- $_ := set .facts "brokerFiles" (omit $files "replicas" "version" "management-url") -}}
 {{- end -}}
 
 {{/*

@@ -22,18 +22,18 @@ equals the release name.
 {{- define "rabbitmq-workers.fullname" -}}
   {{- $name := include "rabbitmq-workers.name" . -}}
   {{- $isAlias := ne .Chart.Name "rabbitmq-workers" -}}
-  {{- $release := printf "%s-%s" .Release.Name $name -}}
-  {{- if or (eq $name .Release.Name) (and (not $isAlias) (contains $name .Release.Name)) -}}
-    {{- $release = .Release.Name -}}
-  {{- end -}}
-  {{- $full := .Values.fullnameOverride | default $release | lower | replace "." "-" | replace "_" "-" | trimSuffix "-" -}}
+  {{- $releaseHasName := or (eq $name .Release.Name) (and (not $isAlias) (contains $name .Release.Name)) -}}
+  {{- $default := $releaseHasName | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
+
+  {{- $full := .Values.fullnameOverride | default $default -}}
+  {{- $full = lower $full | replace "." "-" | replace "_" "-" | trimSuffix "-" -}}
   {{- if gt (len $full) 45 -}}
     {{- $full = printf "%s-%s" (trunc 36 $full | trimSuffix "-") (sha256sum $full | trunc 8) -}}
   {{- end -}}
   {{- $full -}}
 {{- end -}}
 
-{{/* Usage: include "rabbitmq-workers.componentName" (dict "root" $ "component" "broker" ["suffix" "nodes"]) */}}
+{{/* Prints <fullname>-<component>, and the suffix if there is one. Usage: SCOPE ["suffix" "nodes"] */}}
 {{- define "rabbitmq-workers.componentName" -}}
   {{- .root.facts.fullname }}-{{ .component }}{{ with .suffix }}-{{ . }}{{ end -}}
 {{- end -}}
@@ -49,7 +49,8 @@ Usage: dict "root" $ "name" NAME "length" NUMBER
     {{- $whole -}}
   {{- else -}}
     {{- $room := sub .length 9 | int -}}
-    {{- $prefix := trunc (sub $room (add1 (len .name)) | max 0 | int) .root.facts.fullname | trimAll "-" -}}
+    {{- $roomForPrefix := sub $room (add1 (len .name)) | max 0 | int -}}
+    {{- $prefix := trunc $roomForPrefix .root.facts.fullname | trimAll "-" -}}
     {{- list $prefix .name | compact | join "-" | trunc $room | trimAll "-" }}-{{ sha256sum $whole | trunc 8 -}}
   {{- end -}}
 {{- end -}}
@@ -64,7 +65,7 @@ Usage: dict "root" $ "suffix" "await" "content" TEXT
 
 {{/* Labels that select a component's pods. Selectors are immutable, so never add to these. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.selectorLabels" -}}
-  {{ .root.facts.releaseLabels }}
+{{ .root.facts.releaseLabels }}
 app.kubernetes.io/component: {{ quote .component }}
 {{- end -}}
 
@@ -115,10 +116,10 @@ Usage: dict "text" TEXT "more" (a format with %d)
 {{- define "rabbitmq-workers.firstLines" -}}
   {{- $lines := splitList "\n" .text | compact }}
   {{- range slice $lines 0 (len $lines | min 10) }}
-{{ . }}
+    {{- print "\n" . }}
   {{- end }}
   {{- if gt (len $lines) 10 }}
-{{ printf .more (sub (len $lines) 10) }}
+    {{- print "\n" (printf .more (sub (len $lines) 10)) }}
   {{- end }}
 {{- end -}}
 
@@ -156,11 +157,14 @@ Usage: dict "root" $ "value" VALUE
 
 {{/* Converts a quantity such as 100m or 1.5Gi to a number. Prints nothing if it is invalid. Usage: QUANTITY */}}
 {{- define "rabbitmq-workers.amount" -}}
-  {{- $text := include "rabbitmq-workers.text" . -}}
-  {{- $number := regexFind "^[0-9]+(\\.[0-9]+)?" $text -}}
-  {{- $factor := get (dict "m" 0.001 "" 1
+  {{- $factors := dict
+        "m" 0.001 "" 1
         "k" 1000 "M" 1000000 "G" 1000000000 "T" 1000000000000 "P" 1000000000000000
-        "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624) (trimPrefix $number $text) -}}
+        "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 -}}
+
+  {{- $text := include "rabbitmq-workers.text" . -}}
+  {{- $number := regexFind `^[0-9]+(\.[0-9]+)?` $text -}}
+  {{- $factor := get $factors (trimPrefix $number $text) -}}
   {{- if and $number $factor -}}
     {{- mulf $number $factor -}}
   {{- end -}}

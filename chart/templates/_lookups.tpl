@@ -41,7 +41,8 @@ Usage: dict "root" $ "source" ENTRY "name" VARIABLE
   {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
     {{- $labels := .metadata.labels | default dict -}}
     {{- $isInRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
-    {{- if and $isInRelease (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
+    {{- $isGuard := eq (get $labels "app.kubernetes.io/component") "guard" -}}
+    {{- if and $isInRelease $isGuard (dig "status" "active" 0 .) }}true{{ end -}}
   {{- end -}}
 {{- end -}}
 
@@ -51,5 +52,6 @@ list, even for a namespace that doesn't exist yet.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.lookup.hasCluster" -}}
-  {{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}
+  {{- $deployments := lookup "apps/v1" "Deployment" .Release.Namespace "" -}}
+  {{- if dig "metadata" "resourceVersion" "" $deployments }}true{{ end -}}
 {{- end -}}

@@ -10,6 +10,7 @@ enableServiceLinks: false
 terminationGracePeriodSeconds: {{ int .componentValues.terminationGracePeriodSeconds }}
 securityContext:
   {{- toYaml (.componentValues.podSecurityContext | default dict) | nindent 2 }}
+
 {{- /* Server-side apply refuses a name that occurs twice. */}}
 {{- $pullSecrets := list }}
 {{- range concat ((.root.Values.global).imagePullSecrets | default list) .root.Values.imagePullSecrets }}
@@ -21,6 +22,7 @@ imagePullSecrets:
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
+
 {{- with .componentValues.nodeSelector }}
 nodeSelector:
   {{- toYaml . | nindent 2 }}
@@ -47,6 +49,7 @@ topologySpreadConstraints:
     {{- end }}
   {{- end }}
 {{- end }}
+
 {{- with .componentValues.dnsConfig }}
 dnsConfig:
   {{- toYaml . | nindent 2 }}
@@ -72,6 +75,7 @@ hostAliases:
     hostnames: {{ uniq $hostnames | toJson }}
   {{- end }}
 {{- end }}
+
 {{- with .componentValues.runtimeClassName }}
 runtimeClassName: {{ quote . }}
 {{- end }}
@@ -129,6 +133,7 @@ Usage: dict "componentValues" VALUES "handlers" (dict "startupProbe" MAP "readin
       {{- end -}}
     {{- end -}}
   {{- end -}}
+
   {{- with $probes -}}
     {{- toYaml . -}}
   {{- end -}}
@@ -136,11 +141,12 @@ Usage: dict "componentValues" VALUES "handlers" (dict "startupProbe" MAP "readin
 
 {{/* A container's resources and securityContext. Usage: VALUES */}}
 {{- define "rabbitmq-workers.resourcesAndSecurity" -}}
-  {{- $fields := dict "securityContext" .securityContext -}}
-  {{- with .resources -}}
-    {{- $_ := set $fields "resources" . -}}
-  {{- end -}}
-  {{- toYaml $fields -}}
+{{- with .resources -}}
+resources:
+  {{- toYaml . | nindent 2 }}
+{{ end -}}
+securityContext:
+  {{- toYaml .securityContext | nindent 2 }}
 {{- end -}}
 
 {{/*
@@ -183,7 +189,7 @@ env:
   {{- end -}}
 {{- end -}}
 
-{{/* Usage: include "rabbitmq-workers.serviceAccountName" SCOPE */}}
+{{/* Prints the name of the ServiceAccount that a component's pods use. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.serviceAccountName" -}}
   {{- if .componentValues.serviceAccount.create -}}
     {{- .componentValues.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
@@ -207,6 +213,7 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
     {{- $name = printf "%s/%s" $mirror (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
   {{- end -}}
   {{- printf "%s:%s" $name (.image.tag | default .tag) -}}
+
   {{- /*
   A published chart has its image's digest in the default values, and a digest overrides a tag. So
   drop that default digest if the user chose another image: by its name, by a tag, or with
@@ -216,7 +223,9 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
   {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
   {{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
   {{- $isOtherImage := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
-  {{- with and $hasPublishedDigest $isOtherImage | ternary "" .image.digest }}@{{ . }}{{ end -}}
+  {{- if and .image.digest (not (and $hasPublishedDigest $isOtherImage)) -}}
+    @{{ .image.digest }}
+  {{- end -}}
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}

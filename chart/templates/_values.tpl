@@ -37,7 +37,8 @@ Usage: root
 
   {{- range $path, $section := $sections -}}
     {{- range $key, $value := $section -}}
-      {{- if and (kindIs "string" $value) (contains "{{" $value) (regexMatch "^existing|^alias$" $key) -}}
+      {{- $isTemplate := and (kindIs "string" $value) (contains "{{" $value) -}}
+      {{- if and $isTemplate (regexMatch "^existing|^alias$" $key) -}}
         {{- $name := tpl $value $ | trim -}}
         {{- $pattern := "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$" -}}
         {{- $expected := "1 to 253 lower-case letters, digits, dashes and dots" -}}
@@ -45,12 +46,15 @@ Usage: root
           {{- $pattern = "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$" -}}
           {{- $expected = "1 to 63 lower-case letters, digits and dashes, starting with a letter" -}}
         {{- end -}}
+
         {{- /*
         Refuse an empty result too: the chart would take the value as unset, and silently use a new
         Secret or volume.
         */ -}}
         {{- if not (regexMatch $pattern $name) -}}
-          {{- fail (printf "invalid values:\n- %s.%s is %q, which gives %q: expected %s. Correct the template, which can read this chart's values and `global`" $path $key $value $name $expected) -}}
+          {{- $problem := printf "%s.%s is %q, which gives %q: expected %s" $path $key $value $name $expected -}}
+          {{- $advice := "Correct the template, which can read this chart's values and `global`" -}}
+          {{- fail (printf "invalid values:\n- %s. %s" $problem $advice) -}}
         {{- end -}}
         {{- $_ := set $section $key $name -}}
       {{- end -}}
@@ -67,6 +71,7 @@ Usage: root
 {{- define "rabbitmq-workers.adaptToOpenShift" -}}
   {{- $mode := (((.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" -}}
   {{- $isOpenShift := .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+
   {{- if or (eq $mode "force") (and (eq $mode "auto") $isOpenShift) -}}
     {{- range $component := append .facts.workers (dict "componentValues" .Values.broker) -}}
       {{- range $key, $context := pick .componentValues "podSecurityContext" "securityContext" -}}
@@ -88,16 +93,19 @@ Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
         "broker" (dict "requests.cpu" "250m" "limits.memory" "1Gi")
         "reconciler" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")
         "workerDefaults" (dict "requests.cpu" "50m" "limits.memory" "256Mi") -}}
+
   {{- range $key, $default := get $defaults .path | default $defaults.workerDefaults -}}
     {{- $kind := splitList "." $key | first -}}
     {{- $name := splitList "." $key | last -}}
-    {{- $request := dig "requests" $name "" $.resources -}}
-    {{- $limit := dig "limits" $name "" $.resources -}}
-    {{- $limitAmount := include "rabbitmq-workers.amount" $limit | float64 -}}
     {{- $isOwn := get (get ($.own | default dict) $kind | default dict) $name -}}
     {{- $isDefault := and (not $isOwn) (eq (dig $kind $name "" $.resources | toString) $default) -}}
 
-    {{- if and $isDefault $limitAmount (gt (include "rabbitmq-workers.amount" $request | float64) $limitAmount) -}}
+    {{- $request := dig "requests" $name "" $.resources -}}
+    {{- $limit := dig "limits" $name "" $.resources -}}
+    {{- $requestAmount := include "rabbitmq-workers.amount" $request | float64 -}}
+    {{- $limitAmount := include "rabbitmq-workers.amount" $limit | float64 -}}
+
+    {{- if and $isDefault $limitAmount (gt $requestAmount $limitAmount) -}}
       {{- $other := eq $kind "limits" | ternary $request $limit -}}
       {{- $_ := set (get $.resources $kind) $name $other -}}
     {{- end -}}

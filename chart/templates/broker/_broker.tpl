@@ -32,6 +32,7 @@ Usage: root
   {{- if and (hasSuffix "%" $given) $limit -}}
     {{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}
   {{- end -}}
+
   {{- /*
   The free disk limit is the watermark, but at most 2Gi: that is room for four write-ahead logs of
   the largest size, 512Mi.
@@ -43,7 +44,8 @@ Usage: root
 {{/* The DNS name of one broker. Usage: dict "root" $ "ordinal" NUMBER */}}
 {{- define "rabbitmq-workers.broker.host" -}}
   {{- $broker := .root.facts.broker -}}
-  {{ $broker }}-{{ int .ordinal }}.{{ $broker }}-nodes.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
+  {{- $domain := printf "%s.svc.%s" .root.Release.Namespace .root.Values.clusterDomain -}}
+  {{ $broker }}-{{ int .ordinal }}.{{ $broker }}-nodes.{{ $domain }}
 {{- end -}}
 
 {{/* The default node name. Kubernetes expands the variables. Usage: root */}}

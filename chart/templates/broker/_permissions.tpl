@@ -33,7 +33,8 @@ Usage: dict "root" $ "role" (a key of `.facts.users`)
   {{- range $vhost := keys $listed $workersByVhost | uniq -}}
     {{- $needed := dict -}}
     {{- with get $workersByVhost $vhost -}}
-      {{- $needed = include "rabbitmq-workers.permissions.needed" (dict "root" $.root "role" $.role "vhost" $vhost "workers" .) | fromJson -}}
+      {{- $userInVhost := dict "root" $.root "role" $.role "vhost" $vhost "workers" . -}}
+      {{- $needed = include "rabbitmq-workers.permissions.needed" $userInVhost | fromJson -}}
     {{- end -}}
 
     {{- $patterns := dict -}}
@@ -60,6 +61,7 @@ Usage: dict "root" $ "role" KEY "vhost" VHOST "workers" LIST
   {{- $produced := list -}}
   {{- $read := list -}}
   {{- $write := list "amq.default" -}}
+
   {{- range .workers -}}
     {{- if not .hasFramework -}}
       {{- $declared = concat $declared .queues -}}
@@ -68,8 +70,10 @@ Usage: dict "root" $ "role" KEY "vhost" VHOST "workers" LIST
     {{- else -}}
       {{- $produced = concat $produced .queues -}}
     {{- end -}}
-    {{- $lendsLoginToTest := and .hasFramework $.root.Values.tests.enabled (eq .component (first $facts.frameworkWorkers).component) -}}
-    {{- if $lendsLoginToTest -}}
+
+    {{- /* `helm test` connects with the credentials of the first framework worker. */ -}}
+    {{- $isFirst := and .hasFramework (eq .component (first $facts.frameworkWorkers).component) -}}
+    {{- if and $isFirst $.root.Values.tests.enabled -}}
       {{- $read = append $read $facts.testQueue -}}
     {{- end -}}
   {{- end -}}
@@ -103,7 +107,12 @@ Usage: dict "root" $ "role" KEY "vhost" VHOST "workers" LIST
       {{- end -}}
     {{- end -}}
   {{- end -}}
-  {{- dict "configure" $declared "write" (concat $write $declared) "read" (concat $read $declared) "consumed" $consumed | toJson -}}
+
+  {{- toJson (dict
+        "configure" $declared
+        "write" (concat $write $declared)
+        "read" (concat $read $declared)
+        "consumed" $consumed) -}}
 {{- end -}}
 
 {{/*
@@ -133,7 +142,8 @@ Usage: dict "names" LIST "consumed" LIST "listed" PATTERN
 
   {{- $alternatives := list -}}
   {{- with $queues -}}
-    {{- $alternatives = list (printf `(?:%s)(?:|\.dead|\.delay\.(?:%s))` (uniq . | sortAlpha | join "|") $delays) -}}
+    {{- $anyQueue := uniq . | sortAlpha | join "|" -}}
+    {{- $alternatives = list (printf `(?:%s)(?:|\.dead|\.delay\.(?:%s))` $anyQueue $delays) -}}
   {{- end -}}
   {{- range .names -}}
     {{- $isMatched := or (regexMatch $listed .) (has (trimSuffix ".dead" .) $consumed) -}}

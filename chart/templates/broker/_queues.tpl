@@ -3,15 +3,15 @@ Prints the queue settings that only some queue types support, as JSON: each sett
 types.
 */}}
 {{- define "rabbitmq-workers.queue.supportedTypes" -}}
-{
-  "maxLength": ["quorum", "classic"],
-  "messageTtlSeconds": ["quorum", "classic"],
-  "overflow": ["quorum", "classic"],
-  "deadLetter": ["quorum", "classic"],
-  "deliveryLimit": ["quorum"],
-  "consumerTimeoutSeconds": ["quorum", "classic"],
-  "maxAgeSeconds": ["stream"]
-}
+  {
+    "maxLength": ["quorum", "classic"],
+    "messageTtlSeconds": ["quorum", "classic"],
+    "overflow": ["quorum", "classic"],
+    "deadLetter": ["quorum", "classic"],
+    "deliveryLimit": ["quorum"],
+    "consumerTimeoutSeconds": ["quorum", "classic"],
+    "maxAgeSeconds": ["stream"]
+  }
 {{- end -}}
 
 {{/*
@@ -72,6 +72,7 @@ Usage: root
       {{- end -}}
     {{- end -}}
   {{- end -}}
+
   {{- range .facts.frameworkWorkers -}}
     {{- range .queues -}}
       {{- $_ := unset $names . -}}
@@ -89,7 +90,8 @@ reconciler declares it along with NAME.
   {{- $queues := dict -}}
   {{- range $name := include "rabbitmq-workers.queueNames" . | fromJsonArray -}}
     {{- $own := get $.Values.queues $name | default dict -}}
-    {{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
+    {{- $entry := dict "root" $ "name" $name "own" $own -}}
+    {{- $defaults := include "rabbitmq-workers.queue.defaults" $entry | fromJson -}}
     {{- /* Not `merge`, which treats false as unset. */ -}}
     {{- $queue := mergeOverwrite $defaults (deepCopy $own) -}}
 
@@ -100,10 +102,12 @@ reconciler declares it along with NAME.
       An entry for NAME.dead may add bindings and configure consumers. With any other key, or in
       another virtual host, it counts as a separate queue, which checks.topologyNames refuses.
       */ -}}
-      {{- $otherKeys := without (include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray) "bindings" -}}
+      {{- $brokerKeys := include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray -}}
+      {{- $otherKeys := without $brokerKeys "bindings" -}}
       {{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
       {{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
     {{- end -}}
+
     {{- if not $isDeadLetterQueue -}}
       {{- $_ := set $queues $name $queue -}}
     {{- end -}}
@@ -154,9 +158,10 @@ reconciler declares it along with NAME.
   queue is that target or is bound to it: it would dead-letter to itself.
   */ -}}
   {{- if ne $type "stream" -}}
-    {{- $isTarget := or (eq .name ($all.deadLetter.queue | default "")) (hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "")) -}}
+    {{- $isTarget := eq .name ($all.deadLetter.queue | default "") -}}
+    {{- $isBoundToTarget := hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "") -}}
     {{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
-    {{- if or .own.deadLetter $isTarget -}}
+    {{- if or .own.deadLetter $isTarget $isBoundToTarget -}}
       {{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
     {{- end -}}
   {{- end -}}
@@ -173,7 +178,8 @@ routingKey, arguments}
     {{- range $name, $entry := $entries -}}
       {{- $vhost := $entry.vhost | default "/" -}}
       {{- if eq $kind "queue" -}}
-        {{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name)) | default dict).vhost | default $vhost -}}
+        {{- $queue := or (get $.facts.queues $name) (get $.facts.queues (trimSuffix ".dead" $name)) dict -}}
+        {{- $vhost = $queue.vhost | default $vhost -}}
       {{- end -}}
 
       {{- range $source, $routes := $entry.bindings -}}
@@ -206,9 +212,10 @@ Usage: root
 {{- define "rabbitmq-workers.delayedRetryQueues" -}}
   {{- $names := list -}}
   {{- range $name, $queue := .facts.queues -}}
-    {{- /* Without dead letters, the pause could need a new policy, which would displace the user's. */ -}}
+    {{- /* Without dead letters, the retry delay could need a new policy, which would displace the user's. */ -}}
     {{- $isListed := and (hasKey $.Values.queues $name) (dig "deadLetter" "enabled" false $queue) -}}
-    {{- $isForOthers := or (has $name $.facts.ownImageQueues) (and $isListed (not (hasKey $.facts.consumers $name))) -}}
+    {{- $isForFramework := hasKey $.facts.consumers $name -}}
+    {{- $isForOthers := or (has $name $.facts.ownImageQueues) (and $isListed (not $isForFramework)) -}}
     {{- $isSingleActive := dig "arguments" "x-single-active-consumer" false $queue -}}
     {{- if and $isForOthers (eq $queue.type "quorum") (not $isSingleActive) -}}
       {{- $names = append $names $name -}}
@@ -248,11 +255,13 @@ Usage: root
 {{/*
 Prints the values path that a queue's setting comes from, for error messages: queues.NAME.KEY or
 queueDefaults.KEY.
-Usage: list $ NAME DOTTED_KEY
+Usage: dict "root" $ "name" NAME "key" DOTTED_KEY
 */}}
 {{- define "rabbitmq-workers.queue.path" -}}
-  {{- $name := index . 1 -}}
-  {{- $key := index . 2 -}}
-  {{- $isOwn := hasKey (dig $name dict (first .).Values.queues) (splitList "." $key | first) -}}
-  {{- if $isOwn }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
+  {{- $entry := dig .name dict .root.Values.queues -}}
+  {{- if hasKey $entry (splitList "." .key | first) -}}
+    queues.{{ .name }}.{{ .key }}
+  {{- else -}}
+    queueDefaults.{{ .key }}
+  {{- end -}}
 {{- end -}}

@@ -7,7 +7,8 @@ Usage: root
 {{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
 {{- $names := list -}}
 {{- range list .facts.broker .facts.clientService.name .Values.broker.service.alias | compact -}}
-  {{- $names = concat $names (list . (printf "%s.%s" . $namespace) (printf "%s.%s.svc" . $namespace) (printf "%s.%s" . $domain)) -}}
+  {{- $inNamespace := printf "%s.%s" . $namespace -}}
+  {{- $names = concat $names (list . $inNamespace (print $inNamespace ".svc") (printf "%s.%s" . $domain)) -}}
 {{- end -}}
 {{- $names = append $names (printf "*.%s-nodes.%s" .facts.broker $domain) -}}
 
@@ -19,6 +20,7 @@ Usage: root
     {{- $names = append $names . -}}
   {{- end -}}
 {{- end -}}
+
 - {suffix: tls, dnsNames: {{ uniq $names | toJson }}, addresses: {{ uniq $addresses | toJson }}}
 {{- if .Values.broker.tls.verifyClients }}
 - {suffix: client-tls, dnsNames: [{{ quote .facts.fullname }}], addresses: []}
@@ -34,6 +36,7 @@ Usage: root
   {{- $name := printf "%s-ca" .facts.broker -}}
   {{- $live := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
   {{- $ca := dict "Cert" (get $live "tls.crt" | b64dec) "Key" (get $live "tls.key" | b64dec) -}}
+
   {{- /*
   Issue a CA certificate if there is none, or if the Secret with the brokers' certificate is
   missing: deleting that Secret is how users ask for a renewal.

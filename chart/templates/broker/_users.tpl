@@ -10,6 +10,7 @@ Prints every user of the release's broker as JSON, by its role or its key in `us
   {{- $auth := .Values.broker.auth -}}
   {{- $secret := .facts.auth.secret -}}
   {{- $keys := .facts.auth.keys -}}
+
   {{- $fullAccess := dict -}}
   {{- range prepend .Values.vhosts "/" -}}
     {{- $_ := set $fullAccess . (dict "configure" ".*" "write" ".*" "read" ".*") -}}
@@ -19,17 +20,26 @@ Prints every user of the release's broker as JSON, by its role or its key in `us
     {{- $_ := set $monitoredVhosts $vhost dict -}}
   {{- end -}}
 
-  {{- $users := dict
-        "administrator" (dict "username" $auth.username "password" $auth.password
-          "tags" (list "administrator") "permissions" $fullAccess
-          "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
-        "worker" (dict "username" $auth.workerUsername "password" $auth.workerPassword
-          "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword))
-        "scaler" (dict "username" $auth.scalerUsername "password" $auth.scalerPassword
-          "tags" (list "monitoring") "permissions" $monitoredVhosts
-          "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
-  {{- if not .facts.scaler -}}
-    {{- $_ := unset $users "scaler" -}}
+  {{- $administrator := dict
+        "username" $auth.username
+        "password" $auth.password
+        "tags" (list "administrator")
+        "permissions" $fullAccess
+        "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password) -}}
+  {{- $worker := dict
+        "username" $auth.workerUsername
+        "password" $auth.workerPassword
+        "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword) -}}
+  {{- $scaler := dict
+        "username" $auth.scalerUsername
+        "password" $auth.scalerPassword
+        "tags" (list "monitoring")
+        "permissions" $monitoredVhosts
+        "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword) -}}
+
+  {{- $users := dict "administrator" $administrator "worker" $worker -}}
+  {{- if .facts.scaler -}}
+    {{- $_ := set $users "scaler" $scaler -}}
   {{- end -}}
   {{- range $users -}}
     {{- $_ := set . "existingSecret" $auth.existingSecret -}}
@@ -41,12 +51,14 @@ Prints every user of the release's broker as JSON, by its role or its key in `us
           "secret" (.existingSecret | default (printf "%s-user-%s" $.facts.broker $name))
           "usernameKey" ($keys.username | default "username")
           "passwordKey" ($keys.password | default "password") -}}
-    {{- $_ := set $users $name (merge (dict "username" (.username | default $name) "login" $login) $user) -}}
+    {{- $username := .username | default $name -}}
+    {{- $_ := set $users $name (merge (dict "username" $username "login" $login) $user) -}}
   {{- end -}}
 
   {{- range $users -}}
     {{- if not .existingSecret -}}
-      {{- $live := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" .login.secret "key" .login.passwordKey) -}}
+      {{- $reference := dict "root" $ "name" .login.secret "key" .login.passwordKey -}}
+      {{- $live := include "rabbitmq-workers.lookup.secretValue" $reference -}}
       {{- $_ := set . "password" (or .password $live (randAlphaNum 32)) -}}
     {{- end -}}
   {{- end -}}

@@ -6,8 +6,8 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
 data:
   enabled_plugins: |
-    {{- $plugins := concat (list "rabbitmq_management" "rabbitmq_peer_discovery_k8s" "rabbitmq_prometheus") .Values.broker.plugins | uniq }}
-    [{{ join ", " $plugins }}].
+    {{- $required := list "rabbitmq_management" "rabbitmq_peer_discovery_k8s" "rabbitmq_prometheus" }}
+    [{{ concat $required .Values.broker.plugins | uniq | join ", " }}].
   start.sh: |
     {{- .Subcharts.runtime.Files.Get "broker/start.sh" | trim | nindent 4 }}
   join.sh: |
@@ -47,6 +47,7 @@ data:
     {{- end }}
     definitions.import_backend = local_filesystem
     definitions.local.path = /var/lib/rabbitmq/reconciler.json
+
   {{- with .Values.broker.tls }}
   {{- if .enabled }}
   15-tls.conf: |
@@ -74,6 +75,7 @@ data:
     {{- /* Only AMQP requires client certificates: the kubelet and browsers have none. */}}
     ssl_options.verify = verify_{{ .verifyClients | ternary "peer" "none" }}
     ssl_options.fail_if_no_peer_cert = {{ .verifyClients }}
+
   {{- if .interNode }}
   inter_node_tls.config: |
     [
@@ -133,6 +135,7 @@ data:
     {{- $isOld := and $.facts.version (semverCompare "<4.3.0-0" $.facts.version) }}
     {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
+
   {{- with .Values.broker.extraConfig }}
   90-user.conf: |2
     {{- . | trimSuffix "\n" | nindent 4 }}
@@ -141,6 +144,7 @@ data:
   advanced.config: |2
     {{- . | trimSuffix "\n" | nindent 4 }}
   {{- end }}
+
   {{- /*
   These keys record this revision's settings. `.facts.brokerFiles` leaves them out, so that changing
   them restarts no broker.

@@ -1,6 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled (not .Values.broker.auth.existingSecret) -}}
-{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" (dict "root" . "name" .facts.broker "key" "erlang-cookie") -}}
+{{- $reference := dict "root" . "name" .facts.broker "key" "erlang-cookie" -}}
+{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" $reference -}}
 apiVersion: v1
 kind: Secret
 metadata:

@@ -26,7 +26,8 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" $component "annotations" .annotations) | nindent 2 }}
+  {{- $metadata := dict "root" $ "component" $component "annotations" .annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   type: {{ .type }}
   {{- include "rabbitmq-workers.broker.ipFamilies" . }}
@@ -44,7 +45,8 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   ports:
-    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" $.facts.clientService.ports "nodePorts" .nodePorts) }}
+    {{- $ports := $.facts.clientService.ports }}
+    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" $ports "nodePorts" .nodePorts) }}
 ---
 # Gives each broker a DNS name before it is ready, because brokers must find each other to become ready.
 apiVersion: v1

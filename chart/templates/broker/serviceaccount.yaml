@@ -4,6 +4,7 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "broker" "name" $account.name "annotations" $account.annotations) | nindent 2 }}
+  {{- $metadata := dict "root" . "component" "broker" "name" $account.name "annotations" $account.annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}

@@ -17,27 +17,31 @@ spec:
   template:
     metadata:
       {{- $checksums := dict "configmap" $.facts.brokerFiles }}
-      {{- include "rabbitmq-workers.podMetadata" (merge (dict "labels" $.facts.revision "checksums" $checksums) $scope) | nindent 6 }}
+      {{- $podMetadata := merge (dict "labels" $.facts.revision "checksums" $checksums) $scope }}
+      {{- include "rabbitmq-workers.podMetadata" $podMetadata | nindent 6 }}
     spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
-      {{- $antiAffinity := .podAntiAffinity }}
       {{- /*
       Set the anti-affinity even for one broker. If the pod template depended on the number of
       brokers, scaling up would restart the running ones.
       */}}
-      {{- if and (not .affinity) (ne $antiAffinity.preset "none") }}
-      {{- $labels := include "rabbitmq-workers.selectorLabels" $scope | fromYaml }}
-      {{- $term := dict "topologyKey" $antiAffinity.topologyKey "labelSelector" (dict "matchLabels" $labels) }}
+      {{- if and (not .affinity) (ne .podAntiAffinity.preset "none") }}
       affinity:
         podAntiAffinity:
-          {{- if eq $antiAffinity.preset "hard" }}
+          {{- if eq .podAntiAffinity.preset "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution:
-            - {{ toYaml $term | nindent 14 | trim }}
+            - labelSelector:
+                matchLabels:
+                  {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 18 }}
+              topologyKey: {{ quote .podAntiAffinity.topologyKey }}
           {{- else }}
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
-                {{- toYaml $term | nindent 16 }}
+                labelSelector:
+                  matchLabels:
+                    {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 20 }}
+                topologyKey: {{ quote .podAntiAffinity.topologyKey }}
           {{- end }}
       {{- end }}
       {{- with .extraInitContainers }}
@@ -54,18 +58,8 @@ spec:
           envFrom:
             {{- toYaml . | nindent 12 }}
           {{- end }}
-          {{- $own := dict
-                "POD_IPS" (dict "fieldRef" (dict "fieldPath" "status.podIPs"))
-                "POD_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name"))
-                "POD_NAMESPACE" (dict "fieldRef" (dict "fieldPath" "metadata.namespace"))
-                "RABBITMQ_CONF_ENV_FILE" "/etc/rabbitmq/conf.d/environment.sh"
-                "RABBITMQ_ENABLED_PLUGINS_FILE" "/etc/rabbitmq/conf.d/enabled_plugins"
-                "RABBITMQ_NODENAME" (include "rabbitmq-workers.broker.nodeName" $)
-                "RABBITMQ_USE_LONGNAME" "true" }}
-          {{- if .advancedConfig }}
-            {{- $_ := set $own "RABBITMQ_ADVANCED_CONFIG_FILE" "/etc/rabbitmq/conf.d/advanced.config" }}
-          {{- end }}
-          {{- include "rabbitmq-workers.env" (list $own .env) | nindent 10 }}
+          {{- $chartEnv := include "rabbitmq-workers.broker.env" $ | fromYaml }}
+          {{- include "rabbitmq-workers.env" (list $chartEnv .env) | nindent 10 }}
           ports:
             {{- range $.facts.ports }}
             - name: {{ quote .name }}
@@ -169,3 +163,17 @@ spec:
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The environment variables that the chart gives a broker, as YAML. Usage: root */}}
+{{- define "rabbitmq-workers.broker.env" -}}
+POD_IPS: {fieldRef: {fieldPath: status.podIPs}}
+POD_NAME: {fieldRef: {fieldPath: metadata.name}}
+POD_NAMESPACE: {fieldRef: {fieldPath: metadata.namespace}}
+RABBITMQ_CONF_ENV_FILE: /etc/rabbitmq/conf.d/environment.sh
+RABBITMQ_ENABLED_PLUGINS_FILE: /etc/rabbitmq/conf.d/enabled_plugins
+RABBITMQ_NODENAME: {{ include "rabbitmq-workers.broker.nodeName" . | quote }}
+RABBITMQ_USE_LONGNAME: "true"
+{{- if .Values.broker.advancedConfig }}
+RABBITMQ_ADVANCED_CONFIG_FILE: /etc/rabbitmq/conf.d/advanced.config
+{{- end }}
+{{- end -}}

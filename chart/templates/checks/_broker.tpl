@@ -45,7 +45,10 @@
   */}}
   {{- if or $broker.extraVolumes $broker.extraVolumeMounts }}
     {{- with (include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml).spec }}
-      {{- include "rabbitmq-workers.checks.mounts" (dict "path" "broker" "pod" .template.spec "claims" .volumeClaimTemplates) }}
+      {{- include "rabbitmq-workers.checks.mounts" (dict
+            "path" "broker"
+            "pod" .template.spec
+            "claims" .volumeClaimTemplates) }}
     {{- end }}
   {{- end }}
 {{- end -}}
@@ -61,6 +64,7 @@ or if the tag has -management, as RabbitMQ's own tags do.
   {{- $tooOld := `^v?(3|4\.0)([.-]|$)` }}
   {{- $isRabbitmqTag := or (eq (base $image.repository) "rabbitmq") (contains "-management" $image.tag) }}
   {{- $migrate := "To bring over the queues and messages of an older broker, see docs/guides/chart/from-bitnami.md" }}
+
   {{- if regexMatch `bitnami\w*/rabbitmq$` $image.repository }}
     - broker.image.repository is {{ $image.repository }}, but the chart needs the folders of the
       official image. Remove broker.image. {{ $migrate }}
@@ -74,10 +78,12 @@ or if the tag has -management, as RabbitMQ's own tags do.
   {{- end }}
 {{- end -}}
 
+{{/* Reports a memory watermark at which the broker would block publishers always, or too late. */}}
 {{- define "rabbitmq-workers.checks.memory" -}}
   {{- $memory := .facts.memory }}
   {{- $watermark := include "rabbitmq-workers.text" .Values.broker.memoryWatermark }}
   {{- $limit := dig "limits" "memory" "not set" .facts.resources.broker | include "rabbitmq-workers.text" }}
+
   {{- if not (regexMatch "^([1-9][0-9]?%|[0-9]+([kMGT]|[KMGT]i)?)$" $watermark) }}
     - broker.memoryWatermark is {{ $watermark }}: expected a percentage such as 60%, or a
       whole-number quantity such as 2Gi
@@ -95,13 +101,15 @@ or if the tag has -management, as RabbitMQ's own tags do.
   {{- end }}
 {{- end -}}
 
+{{/* Reports a volume so small that the broker would block publishers. */}}
 {{- define "rabbitmq-workers.checks.disk" -}}
   {{- $persistence := .Values.broker.persistence }}
   {{- if and $persistence.enabled (not $persistence.existingClaim) }}
     {{- $size := include "rabbitmq-workers.bytes" $persistence.size | int64 }}
     {{- $smallest := div (mul 3 .facts.memory.freeDisk) 2 }}
     {{- $setting := regexFind `(?m)^\s*disk_free_limit\.absolute\s*=\s*\S+` .Values.broker.extraConfig | trim }}
-    {{- $ownLimit := regexFind `[^\s=]+$` $setting | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
+    {{- $customLimit := regexFind `[^\s=]+$` $setting | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
+
     {{- if not $size }}
       - broker.persistence.size is {{ $persistence.size }}: expected a quantity such as 8Gi
     {{- else if lt $size $smallest }}
@@ -109,7 +117,7 @@ or if the tag has -management, as RabbitMQ's own tags do.
         {{ .facts.memory.freeDisk }} bytes stay free: use at least
         {{ divf $smallest 1048576 | ceil }}Mi, or lower broker.memoryWatermark or
         broker.resources.limits.memory
-    {{- else if ge $ownLimit $size }}
+    {{- else if ge $customLimit $size }}
       - broker.extraConfig has {{ $setting }}, not below broker.persistence.size,
         {{ $persistence.size }}: the broker would always block publishers. Lower
         disk_free_limit.absolute, or use a larger volume
@@ -127,6 +135,7 @@ Usage: dict "path" PATH "pod" POD_SPEC ["claims" CLAIM_TEMPLATES]
   {{- range .claims }}
     {{- $volumes = append $volumes .metadata.name }}
   {{- end }}
+
   {{- $readOnlyVolumes := list }}
   {{- range .pod.volumes }}
     {{- if has .name $volumes }}
@@ -157,6 +166,7 @@ Usage: dict "path" PATH "pod" POD_SPEC ["claims" CLAIM_TEMPLATES]
       - {{ $.path }}.extraVolumeMounts has {{ .name }}, but there is no volume of that name: add it
         to {{ $.path }}.extraVolumes, or use one of {{ sortAlpha $volumes | join ", " }}
     {{- end }}
+
     {{- $paths = append $paths $path }}
     {{- if has .name $readOnlyVolumes }}
       {{- $readOnlyPaths = append $readOnlyPaths $path }}

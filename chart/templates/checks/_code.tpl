@@ -29,6 +29,7 @@ the same way.
   {{- range $path, $text := .facts.codeFiles }}
     {{- $size = add $size $bytesPerFile (len $path) (toJson $text | len) }}
   {{- end }}
+
   {{- $sizeKiB := div (add $size 1023) 1024 }}
   {{- if gt $sizeKiB $limitKiB }}
     - workerDefaults.code.files takes {{ $sizeKiB }} KiB as JSON, but the chart holds
@@ -47,14 +48,21 @@ the same way.
     - workerDefaults.packageIndex.existingSecret is set, but workerDefaults.packageIndex.url is
       empty. Set it to the URL of the package index that those credentials are for
   {{- end }}
+
   {{- include "rabbitmq-workers.checks.secretKeys" (dict
-        "root" . "path" "workerDefaults.packageIndex" "secret" $index.existingSecret "needed" (list "username" "password")) }}
+        "root" .
+        "path" "workerDefaults.packageIndex"
+        "secret" $index.existingSecret
+        "needed" (list "username" "password")) }}
+
   {{- if and .facts.installer .Values.networkPolicy.enabled (not .Values.networkPolicy.egress.workers) }}
     {{- $url := $index.url | default "" }}
-    {{- $port := regexFind ":[0-9]+(/|$)" $url | trimAll ":/" | default (hasPrefix "http:" $url | ternary 80 443) }}
+    {{- $defaultPort := hasPrefix "http:" $url | ternary 80 443 }}
+    {{- $port := regexFind ":[0-9]+(/|$)" $url | trimAll ":/" | default $defaultPort }}
+    {{- $rule := printf "[{ports: [{port: %v}]}]" $port }}
     - networkPolicy.enabled is true, but the workers install packages at start-up and could not
       reach the package index. Set workerDefaults.image to a custom image that has your code and its
-      packages, or add a rule to networkPolicy.egress.workers. For example, [{ports: [{port:
-      {{ $port }}{{ "}" }}]}] opens that port to every address, unless you narrow the rule with `to`
+      packages, or add a rule to networkPolicy.egress.workers. For example, {{ $rule }} opens that
+      port to every address, unless you narrow the rule with `to`
   {{- end }}
 {{- end -}}

@@ -22,18 +22,19 @@ password and permissions.
         your clients need this one, add `loopback_users = none` to broker.extraConfig, which lets
         guest log in from anywhere
     {{- end }}
+
     {{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
     {{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
     {{- if or $login.username (not $login.existingSecret) }}
       {{- with get $taken $name }}
-        - {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another
-          name
+        - {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another name
       {{- end }}
       {{- $_ := set $taken $name $path }}
     {{- end }}
   {{- end }}
 {{- end -}}
 
+{{/* Checks the existing Secrets of broker.auth, `users` and broker.definitions. */}}
 {{- define "rabbitmq-workers.checks.secrets" -}}
   {{- $auth := .Values.broker.auth }}
   {{- with $auth.existingSecret }}
@@ -42,22 +43,39 @@ password and permissions.
       {{- $needed = concat $needed (list "scalerUsername" "scalerPassword") }}
     {{- end }}
     {{- include "rabbitmq-workers.checks.secretKeys" (dict
-          "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
+          "root" $
+          "path" "broker.auth"
+          "secret" .
+          "values" $auth
+          "needed" $needed) }}
+
     {{- range $key := pick $auth.secretKeys "username" "scalerUsername" }}
-      {{- $username := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" $auth.existingSecret "key" $key) }}
+      {{- $reference := dict "root" $ "name" $auth.existingSecret "key" $key }}
+      {{- $username := include "rabbitmq-workers.lookup.secretValue" $reference }}
       {{- if contains ":" $username }}
         - the {{ $key }} in broker.auth.existingSecret is {{ quote $username }}, but the management
           API ends a username at the first colon: choose a name without one
       {{- end }}
     {{- end }}
   {{- end }}
+
+  {{- $defaultKeys := dict "username" "username" "password" "password" "url" "connection_string" }}
   {{- range $name, $user := .Values.users }}
-    {{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
+    {{- $keys := merge (dict) (.secretKeys | default dict) $defaultKeys }}
     {{- include "rabbitmq-workers.checks.secretKeys" (dict
-          "root" $ "path" (print "users." $name) "secret" .existingSecret "values" (dict "secretKeys" $keys) "needed" (list "password")) }}
+          "root" $
+          "path" (print "users." $name)
+          "secret" .existingSecret
+          "values" (dict "secretKeys" $keys)
+          "needed" (list "password")) }}
   {{- end }}
+
   {{- with .Values.broker.definitions }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $ "path" "broker.definitions" "secret" .existingSecret "needed" (list .secretKey)) }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" $
+          "path" "broker.definitions"
+          "secret" .existingSecret
+          "needed" (list .secretKey)) }}
   {{- end }}
 {{- end -}}
 
@@ -67,6 +85,7 @@ password and permissions.
   {{- range $name, $user := .Values.users }}
     {{- $_ := set $sections (print "users." $name) $user }}
   {{- end }}
+
   {{- range $path, $section := $sections }}
     {{- range $key, $value := pick $section "password" "workerPassword" "scalerPassword" "erlangCookie" }}
       {{- if and $value $section.existingSecret }}
@@ -82,12 +101,14 @@ password and permissions.
 Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to
 the cluster. If `values` is given, its `secretKeys` translates each of KEYS to the key's name in the
 Secret.
-Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
+Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
+            ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
 */}}
 {{- define "rabbitmq-workers.checks.secretKeys" -}}
   {{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
     {{- $present := .data | default dict }}
     {{- $names := dig "values" "secretKeys" dict $ }}
+
     {{- /*
     Suggest only keys that nothing else uses, so that the error never offers the password as the
     cookie.
@@ -102,13 +123,19 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" V
       {{- if and $name (not (hasKey $present $name)) }}
         - {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key
           {{ $name }}: add it
-        {{- if regexMatch "Password|Cookie" $key }}, with 32 random letters and digits{{ end }}
-        {{- if and $names $unused }}, or set {{ $.path }}.secretKeys.{{ $key }} if it has another
-          name there ({{ join ", " $unused }}){{ end }}
-        {{- if has $name (list "connection_string" "MQ_URL") }}. It holds the whole URL, as in
-          amqp://USER:PASSWORD@HOST:5672/VHOST, with the password percent-encoded{{ end }}
-        {{- if eq $key "ca" }}. For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to
-          ""{{ end }}
+        {{- if regexMatch "Password|Cookie" $key -}}
+          , with 32 random letters and digits
+        {{- end }}
+        {{- if and $names $unused -}}
+          , or set {{ $.path }}.secretKeys.{{ $key }} if it has another name there ({{ join ", " $unused }})
+        {{- end }}
+        {{- if has $name (list "connection_string" "MQ_URL") -}}
+          . It holds the whole URL, as in amqp://USER:PASSWORD@HOST:5672/VHOST, with the password
+          percent-encoded
+        {{- end }}
+        {{- if eq $key "ca" -}}
+          . For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to ""
+        {{- end }}
       {{- end }}
     {{- end }}
   {{- end }}
@@ -128,10 +155,14 @@ the others would reject a broker with a new cookie.
   {{- end }}
   {{- $liveCookie := and $live (include "rabbitmq-workers.lookup.secretValue" $live) }}
 
-  {{- $secret := and $auth.existingSecret (lookup "v1" "Secret" .Release.Namespace $auth.existingSecret) | default dict }}
+  {{- $secret := dict }}
+  {{- with $auth.existingSecret }}
+    {{- $secret = lookup "v1" "Secret" $.Release.Namespace . }}
+  {{- end }}
   {{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
   {{- $annotations := dig "metadata" "annotations" dict $secret }}
-  {{- $isGeneratedSecret := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
+  {{- $isInRelease := eq (get $annotations "meta.helm.sh/release-name") .Release.Name }}
+  {{- $isGeneratedSecret := and $isInRelease (eq $auth.existingSecret .facts.broker) }}
 
   {{- if not $liveCookie }}
     {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
@@ -174,12 +205,20 @@ the others would reject a broker with a new cookie.
         worker's credentials. Remove one of them. If the Secret holds other variables, list it in
         {{ $.path }}.envFrom
     {{- else if not (hasKey $users .) }}
-      - {{ $.path }}.user is {{ . }}, which is not a key of users: add
-        users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
+      - {{ $.path }}.user is {{ . }}, which is not a key of users: add users.{{ . }}
+      {{- with keys $users -}}
+        , or use one of {{ sortAlpha . | join ", " }}
+      {{- end }}
     {{- end }}
   {{- end }}
-  {{- if not (or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom) }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .componentValues.existingSecret "needed" (list "MQ_URL")) }}
+
+  {{- $mayHaveOtherUrl := or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom }}
+  {{- if not $mayHaveOtherUrl }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" .root
+          "path" .path
+          "secret" .componentValues.existingSecret
+          "needed" (list "MQ_URL")) }}
   {{- end }}
 {{- end -}}
 
@@ -200,10 +239,12 @@ Usage: SCOPE
     {{- with and (not $chartUrl) .connection.urlFrom }}
       {{- $chartUrl = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
     {{- end }}
+    {{- $chartAddress := $chartUrl | default "" | splitList "@" | last | trimSuffix "/" }}
 
     {{- range .componentValues.envFrom }}
       {{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
-      {{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
+      {{- $otherAddress := splitList "@" $otherUrl | last | trimSuffix "/" }}
+      {{- if and $chartUrl $otherUrl (ne $chartAddress $otherAddress) }}
         - {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has
           another address than the chart's. To use that address, name a Secret with the key MQ_URL
           in {{ $.path }}.existingSecret. To ignore it, set {{ $.path }}.env.MQ_URL to ""

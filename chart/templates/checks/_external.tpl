@@ -5,9 +5,11 @@ print the password.
 {{- define "rabbitmq-workers.checks.externalBroker" -}}
   {{- $external := .Values.externalBroker }}
   {{- if $external.url }}
-    {{- $host := "([^:@/?#,\\s]+|\\[[0-9a-fA-F:]+\\])(:[0-9]+)?" }}
-    {{- $isAddress := regexMatch (printf "^amqps?://([^:@/?#]+(:[^:@/?#]+)?@)?%s(,%s)*(/[^/?#]*)?$" $host $host) $external.url }}
+    {{- $host := `([^:@/?#,\s]+|\[[0-9a-fA-F:]+\])(:[0-9]+)?` }}
+    {{- $pattern := printf "^amqps?://([^:@/?#]+(:[^:@/?#]+)?@)?%s(,%s)*(/[^/?#]*)?$" $host $host }}
+    {{- $isAddress := regexMatch $pattern $external.url }}
     {{- $hasPassword := regexMatch "://[^@/]*:[^@/]*@" $external.url }}
+
     {{- if not $isAddress }}
       - externalBroker.url is not of the form amqp://user:password@host:5672/vhost: list several
         hosts as host:5672,other:5672, and encode : / @ ? # % in the user, password and vhost as %3A
@@ -19,6 +21,7 @@ print the password.
       - externalBroker.url has a password, and externalBroker.existingSecret is set. Remove the
         password from the URL, or remove externalBroker.existingSecret
     {{- end }}
+
     {{- range .facts.externalPorts }}
       {{- if and $isAddress (or (lt (int .) 1) (gt (int .) 65535)) }}
         - externalBroker.url has the port {{ . }}: expected 1 to 65535
@@ -44,10 +47,20 @@ print the password.
 
   {{- $key := empty $external.url | ternary "url" "password" }}
   {{- include "rabbitmq-workers.checks.secretKeys" (dict
-        "root" . "path" "externalBroker" "secret" $external.existingSecret "values" $external "needed" (list $key)) }}
+        "root" .
+        "path" "externalBroker"
+        "secret" $external.existingSecret
+        "values" $external
+        "needed" (list $key)) }}
   {{- include "rabbitmq-workers.checks.secretKeys" (dict
-        "root" . "path" "externalBroker.tls" "secret" $external.tls.existingSecret "values" $external.tls "needed" (list "ca" "certificate" "key")) }}
-  {{- if and (or $external.tls.existingSecret $external.tls.serverName) (hasPrefix "amqp://" $external.url) }}
+        "root" .
+        "path" "externalBroker.tls"
+        "secret" $external.tls.existingSecret
+        "values" $external.tls
+        "needed" (list "ca" "certificate" "key")) }}
+
+  {{- $hasTlsValues := or $external.tls.existingSecret $external.tls.serverName }}
+  {{- if and $hasTlsValues (hasPrefix "amqp://" $external.url) }}
     - externalBroker.tls is set, but externalBroker.url is not amqps://. To use TLS, change the
       URL's scheme to amqps and its port to the broker's TLS port, usually 5671
   {{- end }}
@@ -83,8 +96,9 @@ can declare nothing.
   {{- if .Values.externalBroker.management.url }}
     {{- $found = append $found "externalBroker.management.url" }}
   {{- end }}
+
   {{- with $found }}
-    - {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is
+    - {{ join ", " . }} {{ eq (len .) 1 | ternary "is" "are" }} set, but broker.enabled is
       false and externalBroker.management.existingSecret is empty, so the chart declares nothing.
       Set externalBroker.management.existingSecret to a Secret with the credentials of a user who
       has the policymaker tag. See docs/guides/chart/shared-broker.md
@@ -97,9 +111,17 @@ create users or set policies that could match other releases' queues.
 */}}
 {{- define "rabbitmq-workers.checks.sharedBroker" -}}
   {{- $external := .Values.externalBroker }}
-  {{- $needed := concat (list "username" "password") (empty $external.management.url | ternary (list "url") list) }}
+  {{- $needed := list "username" "password" }}
+  {{- if not $external.management.url }}
+    {{- $needed = append $needed "url" }}
+  {{- end }}
   {{- include "rabbitmq-workers.checks.secretKeys" (dict
-        "root" . "path" "externalBroker.management" "secret" $external.management.existingSecret "values" $external.management "needed" $needed) }}
+        "root" .
+        "path" "externalBroker.management"
+        "secret" $external.management.existingSecret
+        "values" $external.management
+        "needed" $needed) }}
+
   {{- if not (or $external.url $external.existingSecret) }}
     - externalBroker.management.existingSecret is set, but nothing names the virtual host: set
       externalBroker.url or externalBroker.existingSecret
@@ -127,6 +149,7 @@ create users or set policies that could match other releases' queues.
     - policies.{{ $name }} is set, but on an external broker its pattern could match other releases'
       queues: set limits in queues or queueDefaults
   {{- end }}
+
   {{- /*
   Allow a user that has only permissions: `workers values` prints such entries, and its output must
   work on a shared broker too.
@@ -140,6 +163,7 @@ create users or set policies that could match other releases' queues.
   {{- end }}
 {{- end -}}
 
+{{/* Reports externalBroker in a release that runs its own broker. */}}
 {{- define "rabbitmq-workers.checks.unusedExternalBroker" -}}
   {{- with .Values.externalBroker }}
     {{- if or .url .existingSecret .management.existingSecret }}

@@ -28,17 +28,21 @@ connectTimeoutSeconds: 10
       {{- end }}
     {{- end }}
   {{- else }}
-    {{- if or (not .hasImage) (and (eq (base .componentValues.image.repository) "rabbitmq-workers") (not (or .componentValues.command .componentValues.args))) }}
+    {{- $hasCommand := or .componentValues.command .componentValues.args }}
+    {{- $hasOurImage := eq (base .componentValues.image.repository) "rabbitmq-workers" }}
+    {{- if or (not .hasImage) (and $hasOurImage (not $hasCommand)) }}
       - {{ $.path }}.framework is none, but the worker has no custom image. Set
         {{ $.path }}.image.repository and {{ $.path }}.image.tag. To turn the worker off, set
         {{ $.path }}.enabled to false
     {{- end }}
+
     {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
       {{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
         - {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add
           httpGet, exec, tcpSocket or grpc
       {{- end }}
     {{- end }}
+
     {{- include "rabbitmq-workers.checks.unreadOptions" . }}
     {{- if not .componentValues.existingSecret }}
       {{- include "rabbitmq-workers.checks.wholeUrl" . }}
@@ -54,22 +58,28 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.checks.unreadOptions" -}}
   {{- $paths := list }}
   {{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
-    {{- if not (kindIs "invalid" (index $.own $key)) }}
+    {{- $isSetByWorker := not (kindIs "invalid" (index $.own $key)) }}
+    {{- $isSetInDefaults := ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default) }}
+    {{- if $isSetByWorker }}
       {{- $paths = append $paths (print $.path "." $key) }}
-    {{- else if and (not $.root.facts.frameworkWorkers) (ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default)) }}
+    {{- else if and $isSetInDefaults (not $.root.facts.frameworkWorkers) }}
       {{- $paths = append $paths (print "workerDefaults." $key) }}
     {{- end }}
+
     {{- range $queue := eq $.role "consumer" | ternary $.queues list }}
-      {{- if and (hasKey (dig $queue dict $.root.Values.queues) $key) (not (hasKey $.root.facts.consumers $queue)) }}
+      {{- $isSetByQueue := hasKey (dig $queue dict $.root.Values.queues) $key }}
+      {{- if and $isSetByQueue (not (hasKey $.root.facts.consumers $queue)) }}
         {{- $paths = append $paths (printf "queues.%s.%s" $queue $key) }}
       {{- end }}
     {{- end }}
   {{- end }}
+
   {{- range $paths }}
     - {{ . }} is set, but a worker with framework none doesn't read it: remove it, and
-    {{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's
-      deliveryLimit. See docs/guides/chart/clients.md
-    {{- else }} configure your program with env or args
+    {{- if regexMatch `\.(retries|backoffSeconds)$` . }}
+      limit the retries with the queue's deliveryLimit. See docs/guides/chart/clients.md
+    {{- else }}
+      configure your program with env or args
     {{- end }}
   {{- end }}
 {{- end -}}
@@ -91,7 +101,12 @@ Usage: SCOPE
   {{- end }}
 
   {{- with dig .user "existingSecret" "" $values.users }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $.root "path" (print "users." $.user) "secret" . "needed" (list "connection_string")) }}
+    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+          "root" $.root
+          "path" (print "users." $.user)
+          "secret" .
+          "needed" (list "connection_string")) }}
+
     {{- range $.root.facts.workers }}
       {{- if and (not .hasFramework) (eq .user $.user) (lt .vhost $.vhost) }}
         - {{ $.path }}.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but

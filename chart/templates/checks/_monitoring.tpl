@@ -1,7 +1,10 @@
+{{/* Reports a monitor that the Prometheus Operator would ignore, and changes to alerts that have no effect. */}}
 {{- define "rabbitmq-workers.checks.monitoring" -}}
   {{- $monitoring := .Values.monitoring -}}
   {{- range $kind, $monitor := pick $monitoring "serviceMonitor" "podMonitor" }}
-    {{- if and .enabled (gt (include "rabbitmq-workers.seconds" .scrapeTimeout | int) (include "rabbitmq-workers.seconds" .interval | int)) }}
+    {{- $timeout := include "rabbitmq-workers.seconds" .scrapeTimeout | int }}
+    {{- $interval := include "rabbitmq-workers.seconds" .interval | int }}
+    {{- if and .enabled (gt $timeout $interval) }}
       - monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than
         monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would ignore the monitor.
         Lower the timeout
@@ -15,6 +18,7 @@
         {{- $_ := set $known .alert . }}
       {{- end }}
     {{- end }}
+
     {{- range $name, $changes := . }}
       {{- if not (hasKey $known $name) }}
         - monitoring.prometheusRule.alerts.{{ $name }} is not a known alert: use one of

@@ -2,6 +2,7 @@
 {{- define "rabbitmq-workers.checks.tlsSource" -}}
   {{- $tls := .Values.broker.tls }}
   {{- $issuer := $tls.certManager.issuerRef.name }}
+
   {{- if not $tls.enabled }}
     {{- /* Nothing to report: a warning says that the other values have no effect. */}}
   {{- else if and (ne $tls.source "existingSecret") (or $tls.existingSecret $tls.existingClientSecret) }}
@@ -21,21 +22,37 @@
   {{- end }}
 {{- end -}}
 
+{{/* Checks the user's certificates, and a change of TLS between running brokers. */}}
 {{- define "rabbitmq-workers.checks.tls" -}}
   {{- $tls := .Values.broker.tls }}
   {{- if and $tls.enabled (eq $tls.source "existingSecret") }}
     {{- include "rabbitmq-workers.checks.secretKeys" (dict
-          "root" . "path" "broker.tls" "secret" $tls.existingSecret "values" $tls "needed" (list "certificate" "key" "ca")) }}
+          "root" .
+          "path" "broker.tls"
+          "secret" $tls.existingSecret
+          "values" $tls
+          "needed" (list "certificate" "key" "ca")) }}
     {{- include "rabbitmq-workers.checks.secretKeys" (dict
-          "root" . "path" "broker.tls" "field" "existingClientSecret" "secret" $tls.existingClientSecret "values" $tls "needed" (list "certificate" "key")) }}
+          "root" .
+          "path" "broker.tls"
+          "field" "existingClientSecret"
+          "secret" $tls.existingClientSecret
+          "values" $tls
+          "needed" (list "certificate" "key")) }}
+
     {{- range $key := list "verifyClients" "interNode" }}
       {{- if and (get $tls $key) (not $tls.secretKeys.ca) }}
         - broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty, and verifying
           certificates needs a CA. Add the CA's certificate to your Secret, and name its key in
           broker.tls.secretKeys.ca. Or set broker.tls.{{ $key }} to false, which
-          {{ eq $key "interNode" | ternary "leaves the traffic between brokers unencrypted" "lets clients connect without a certificate" }}
+        {{- if eq $key "interNode" }}
+          leaves the traffic between brokers unencrypted
+        {{- else }}
+          lets clients connect without a certificate
+        {{- end }}
       {{- end }}
     {{- end }}
+
     {{- if and $tls.verifyClients (not $tls.existingClientSecret) .facts.workers }}
       - broker.tls.verifyClients is true, but broker.tls.existingClientSecret is empty: name the
         Secret with the workers' certificate
@@ -50,6 +67,7 @@
     {{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
     {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
     {{- $isWanted := and $tls.enabled $tls.interNode }}
+
     {{- if and $isWanted (not $isEncrypted) }}
       - broker.tls.interNode is true, but the running brokers do not use TLS between them, and a
         cluster cannot mix the two. To encrypt that traffic, follow
@@ -76,13 +94,16 @@
   {{- end }}
 
   {{- $service := .Values.broker.service }}
-  {{- $clientPorts := omit $names "epmd" "distribution" | keys | sortAlpha }}
-  {{- if has $service.alias (list .facts.broker .facts.clientService.name (printf "%s-nodes" .facts.broker)) }}
+  {{- $serviceNames := list .facts.broker .facts.clientService.name (printf "%s-nodes" .facts.broker) }}
+  {{- if has $service.alias $serviceNames }}
     - broker.service.alias is {{ $service.alias }}, but the release already has a Service of that
       name: remove the alias
   {{- end }}
+
+  {{- $clientPorts := omit $names "epmd" "distribution" | keys | sortAlpha }}
+  {{- $tlsPorts := list "amqps" "management-tls" "metrics-tls" }}
   {{- range $service.ports }}
-    {{- if and (not $.Values.broker.tls.enabled) (has . (list "amqps" "management-tls" "metrics-tls")) }}
+    {{- if and (not $.Values.broker.tls.enabled) (has . $tlsPorts) }}
       - broker.service.ports has {{ . }}, but TLS is off. To get that port, set broker.tls.enabled
         to true
     {{- else if not (has . $clientPorts) }}
@@ -90,8 +111,10 @@
         {{ join ", " $clientPorts }}
     {{- end }}
   {{- end }}
+
+  {{- $knownPorts := concat (keys $names) (list "amqp" "management" "metrics") $tlsPorts }}
   {{- range $name, $_ := $service.nodePorts }}
-    {{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
+    {{- if not (has $name $knownPorts) }}
       - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to
         broker.extraPorts
     {{- else if and $service.ports (not (has $name $service.ports)) }}
@@ -123,18 +146,24 @@ and a user who obeyed would expose the broker.
 */}}
 {{- define "rabbitmq-workers.checks.serviceType" -}}
   {{- $service := .Values.broker.service }}
-  {{- $unused := eq $service.type "LoadBalancer" | ternary dict (pick $service "loadBalancerClass" "loadBalancerSourceRanges") }}
-  {{- if eq $service.type "ClusterIP" }}
-    {{- $unused = merge $unused (pick $service "ports" "nodePorts") (dict "externalTrafficPolicy" (eq $service.externalTrafficPolicy "Local")) }}
+  {{- $unused := dict }}
+  {{- if ne $service.type "LoadBalancer" }}
+    {{- $unused = pick $service "loadBalancerClass" "loadBalancerSourceRanges" }}
   {{- end }}
+  {{- if eq $service.type "ClusterIP" }}
+    {{- $unused = merge $unused (pick $service "ports" "nodePorts") }}
+    {{- $_ := set $unused "externalTrafficPolicy" (eq $service.externalTrafficPolicy "Local") }}
+  {{- end }}
+
   {{- range $key, $isSet := $unused }}
     {{- if $isSet }}
       - broker.service.{{ $key }} is set, but has no effect while broker.service.type is
         {{ $service.type }}. Remove broker.service.{{ $key }}.
-      {{- if eq $service.type "ClusterIP" }} Change the type only if you want to expose the broker
-        outside the cluster
-      {{- else }} A NodePort Service accepts clients from any address, so to restrict their
-        addresses, use the type LoadBalancer instead
+      {{- if eq $service.type "ClusterIP" }}
+        Change the type only if you want to expose the broker outside the cluster
+      {{- else }}
+        A NodePort Service accepts clients from any address, so to restrict their addresses, use the
+        type LoadBalancer instead
       {{- end }}
     {{- end }}
   {{- end }}
@@ -142,69 +171,83 @@ and a user who obeyed would expose the broker.
 
 {{/* Reports clients that the NetworkPolicies would block. */}}
 {{- define "rabbitmq-workers.checks.networkPolicy" -}}
-  {{- $values := .Values -}}
-  {{- $broker := .Values.broker -}}
-  {{- with $values.networkPolicy }}
-    {{- if .enabled }}
-      {{- $scrapers := list }}
-      {{- range $kind := list "serviceMonitor" "podMonitor" }}
-        {{- if (get $values.monitoring $kind).enabled }}
-          {{- $scrapers = append $scrapers (printf "monitoring.%s.enabled" $kind) }}
-        {{- end }}
+  {{- if .Values.networkPolicy.enabled }}
+    {{- $scrapers := list }}
+    {{- range $kind := list "serviceMonitor" "podMonitor" }}
+      {{- if (get $.Values.monitoring $kind).enabled }}
+        {{- $scrapers = append $scrapers (printf "monitoring.%s.enabled" $kind) }}
       {{- end }}
-      {{- if and $scrapers (not .from.metrics) }}
-        - networkPolicy.enabled and {{ join ", " $scrapers }} are true, but
-          networkPolicy.from.metrics is empty, so Prometheus would be blocked. Add Prometheus to
-          that list
-      {{- end }}
+    {{- end }}
+    {{- if and $scrapers (not .Values.networkPolicy.from.metrics) }}
+      - networkPolicy.enabled and {{ join ", " $scrapers }} are true, but networkPolicy.from.metrics
+        is empty, so Prometheus would be blocked. Add Prometheus to that list
+    {{- end }}
 
-      {{- if $broker.enabled }}
-        {{- $clients := list }}
-        {{- range $kind := list "ingress" "httpRoute" }}
-          {{- if (get $values $kind).enabled }}
-            {{- $clients = append $clients (printf "%s.enabled is true" $kind) }}
-          {{- end }}
-        {{- end }}
-        {{- range $worker := $.facts.workers }}
-          {{- with .componentValues.autoscaling }}
-            {{- if and (eq .type "keda") (not .keda.managementUrl) }}
-              {{- $clients = append $clients (printf "%s.autoscaling.type is keda" $worker.path) }}
-            {{- end }}
-          {{- end }}
-        {{- end }}
-        {{- if and $clients (not .from.management) }}
-          - networkPolicy.enabled is true, {{ join ", " $clients }}, but
-            networkPolicy.from.management is empty, so clients of the management API would be
-            blocked. Add them to that list
-        {{- end }}
-        {{- if and $broker.extraPorts (not .from.extraPorts) }}
-          - networkPolicy.enabled is true, broker.extraPorts has
-            {{ (first $broker.extraPorts).name }}, but networkPolicy.from.extraPorts is empty, so
-            clients of that port would be blocked. Add them to that list
-        {{- end }}
-        {{- if not (or (eq $broker.service.type "ClusterIP") .from.amqp .from.management .from.metrics .from.extraPorts) }}
-          - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but
-            networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external
-            clients would be blocked. Add their addresses to the list for the port that they use
-        {{- end }}
-      {{- else }}
-        {{- with regexFind "^[^@]*$" $values.externalBroker.management.url }}
-          {{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
-          {{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
-            - networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of
-              externalBroker.management.url: the reconciler would be blocked. Add the port
-          {{- end }}
-        {{- end }}
-        {{- $ports := toStrings .externalBroker.ports }}
-        {{- range $.facts.externalPorts }}
-          {{- if not (has . $ports) }}
-            - networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }},
-              {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of
-              externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the
-              workers would be blocked. Add the port
-          {{- end }}
-        {{- end }}
-      {{- end }}
+    {{- if .Values.broker.enabled }}
+      {{- include "rabbitmq-workers.checks.brokerIngress" . }}
+    {{- else }}
+      {{- include "rabbitmq-workers.checks.externalBrokerEgress" . }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/* Reports clients of the release's broker that networkPolicy.from leaves out. */}}
+{{- define "rabbitmq-workers.checks.brokerIngress" -}}
+  {{- $broker := .Values.broker }}
+  {{- $from := .Values.networkPolicy.from }}
+
+  {{- $clients := list }}
+  {{- range $kind := list "ingress" "httpRoute" }}
+    {{- if (get $.Values $kind).enabled }}
+      {{- $clients = append $clients (printf "%s.enabled is true" $kind) }}
+    {{- end }}
+  {{- end }}
+  {{- range .facts.workers }}
+    {{- $scaling := .componentValues.autoscaling }}
+    {{- if and (eq $scaling.type "keda") (not $scaling.keda.managementUrl) }}
+      {{- $clients = append $clients (printf "%s.autoscaling.type is keda" .path) }}
+    {{- end }}
+  {{- end }}
+  {{- if and $clients (not $from.management) }}
+    - networkPolicy.enabled is true, {{ join ", " $clients }}, but networkPolicy.from.management is
+      empty, so clients of the management API would be blocked. Add them to that list
+  {{- end }}
+
+  {{- if and $broker.extraPorts (not $from.extraPorts) }}
+    - networkPolicy.enabled is true, broker.extraPorts has {{ (first $broker.extraPorts).name }},
+      but networkPolicy.from.extraPorts is empty, so clients of that port would be blocked. Add them
+      to that list
+  {{- end }}
+
+  {{- $allowsAnyClient := or $from.amqp $from.management $from.metrics $from.extraPorts }}
+  {{- if and (ne $broker.service.type "ClusterIP") (not $allowsAnyClient) }}
+    - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but
+      networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external clients
+      would be blocked. Add their addresses to the list for the port that they use
+  {{- end }}
+{{- end -}}
+
+{{/* Reports ports of the external broker that networkPolicy.externalBroker leaves out. */}}
+{{- define "rabbitmq-workers.checks.externalBrokerEgress" -}}
+  {{- $external := .Values.externalBroker }}
+  {{- $allowed := .Values.networkPolicy.externalBroker }}
+
+  {{- with regexFind "^[^@]*$" $external.management.url }}
+    {{- $defaultPort := hasPrefix "https:" . | ternary "443" "80" }}
+    {{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default $defaultPort }}
+    {{- if not (has $port (toStrings $allowed.managementPorts)) }}
+      - networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of
+        externalBroker.management.url: the reconciler would be blocked. Add the port
+    {{- end }}
+  {{- end }}
+
+  {{- $ports := toStrings $allowed.ports }}
+  {{- range .facts.externalPorts }}
+    {{- if not (has . $ports) }}
+      {{- $isInUrl := contains (printf ":%s" .) $external.url }}
+      - networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }},
+        {{ $isInUrl | ternary "a port" "the default port" }} of externalBroker.url: the workers
+        would be blocked. Add the port
     {{- end }}
   {{- end }}
 {{- end -}}
@@ -215,10 +258,13 @@ reports pods that would use their node's DNS server, which doesn't know the brok
 */}}
 {{- define "rabbitmq-workers.checks.dnsPolicy" -}}
   {{- range append .facts.workers (dict "path" "broker" "componentValues" .Values.broker) }}
-    {{- if and (eq .componentValues.dnsPolicy "None") (not .componentValues.dnsConfig.nameservers) }}
+    {{- $policy := .componentValues.dnsPolicy }}
+    {{- $usesNodeDns := and (.componentValues.extraPodSpec).hostNetwork (has $policy (list "" "ClusterFirst")) }}
+
+    {{- if and (eq $policy "None") (not .componentValues.dnsConfig.nameservers) }}
       - {{ .path }}.dnsPolicy is None, so its pods have no DNS server: set
         {{ .path }}.dnsConfig.nameservers
-    {{- else if and $.Values.broker.enabled .componentValues.extraPodSpec.hostNetwork (has .componentValues.dnsPolicy (list "" "ClusterFirst")) }}
+    {{- else if and $.Values.broker.enabled $usesNodeDns }}
       - {{ .path }}.extraPodSpec.hostNetwork is true, so its pods could not resolve the brokers'
         names. Set {{ .path }}.dnsPolicy to ClusterFirstWithHostNet
     {{- end }}

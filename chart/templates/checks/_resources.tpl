@@ -17,13 +17,16 @@ the new one.
         {{- $text := include "rabbitmq-workers.text" $quantity }}
         {{- $number := regexFind "^[0-9.]+" $text }}
         {{- $amount := include "rabbitmq-workers.amount" $quantity | float64 }}
-        {{- if and (kindIs "string" $quantity) (not (regexMatch "[0-9.]([numkMGTPE]|[KMGTPE]i)?$" $text)) }}
+        {{- $hasKnownUnit := regexMatch "[0-9.]([numkMGTPE]|[KMGTPE]i)?$" $text }}
+        {{- $isInBytes := has $name (list "memory" "ephemeral-storage") }}
+
+        {{- if and (kindIs "string" $quantity) (not $hasKnownUnit) }}
           - {{ $path }}.resources.{{ $kind }}.{{ $name }} is {{ $text }}, which has no unit of
             Kubernetes: write it like {{ eq $name "cpu" | ternary "500m or 2" "512Mi or 2Gi" }}
         {{- else if and (eq $name "cpu") (ge $amount 100.0) (not (hasSuffix "m" $text)) }}
           - {{ $path }}.resources.{{ $kind }}.cpu is {{ $text }}, which means {{ int64 $amount }}
             cores: for millicores, write {{ $number }}m
-        {{- else if and (has $name (list "memory" "ephemeral-storage")) (gt $amount 0.0) (lt $amount 1048576.0) }}
+        {{- else if and $isInBytes (gt $amount 0.0) (lt $amount 1048576.0) }}
           - {{ $path }}.resources.{{ $kind }}.{{ $name }} is {{ $text }}, which means {{ $amount }}
             bytes: write {{ $number }}Mi or {{ $number }}Gi
         {{- end }}
@@ -41,7 +44,8 @@ Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't c
     {{- $values := get $.Values $path }}
     {{- $resources := get $.facts.resources $path }}
     {{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $resources) }}
-    {{- include "rabbitmq-workers.checks.extraRequests" (dict "path" $path "componentValues" $values "own" $values) }}
+    {{- $scope := dict "path" $path "componentValues" $values "own" $values }}
+    {{- include "rabbitmq-workers.checks.extraRequests" $scope }}
   {{- end }}
 
   {{- range .facts.workers }}

@@ -8,6 +8,7 @@ this check before any template is evaluated, because Helm's own error would prin
   {{- range $name, $worker := .Values.workers }}
     {{- $_ := set $sections (print "workers." $name) $worker }}
   {{- end }}
+
   {{- $lists := pick .Values "extraObjects" }}
   {{- range $path, $section := $sections }}
     {{- range $key, $list := pick $section "extraContainers" "extraInitContainers" "extraVolumes" "extraVolumeMounts" }}
@@ -17,7 +18,8 @@ this check before any template is evaluated, because Helm's own error would prin
 
   {{- range $path, $list := $lists }}
     {{- range $index, $item := $list }}
-      {{- range include "rabbitmq-workers.templateInputs" (kindIs "string" $item | ternary $item (toYaml $item)) | splitList "," | compact | uniq }}
+      {{- $text := kindIs "string" $item | ternary $item (toYaml $item) }}
+      {{- range include "rabbitmq-workers.templateInputs" $text | splitList "," | compact | uniq }}
         {{- if not (hasKey $ (trimPrefix "." .)) }}
           - {{ $path }}[{{ $index }}] has a template that reads {{ . }} instead of a field such as
             .Values or .Release: if it is for another program, escape each whole expression, as in
@@ -37,17 +39,28 @@ Usage: TEXT
 */}}
 {{- define "rabbitmq-workers.templateInputs" -}}
   {{- $literal := "(?s:\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|/\\*.*?\\*/)" -}}
+  {{- $wholeContext := `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` -}}
+
   {{- $depth := 0 -}}
   {{- range regexFindAll (printf `(?s)\{\{(?:%s|.)*?\}\}` $literal) . -1 -}}
     {{- $action := regexReplaceAll `(?:index|get)\s+\.\s+"([A-Za-z_]\w*)"` . ".${1}" -}}
     {{- /* Put any other key in angle brackets, so that it isn't removed with the strings. */ -}}
     {{- $action = regexReplaceAll `(?:index|get)\s+\.\s+"([^"]+)"` $action "<${1}>" -}}
     {{- $action = regexReplaceAll $literal $action "" -}}
+
     {{- if not $depth -}}
-      {{- range regexFindAll `<.+?>` $action -1 }},index . {{ trimAll "<>" . | quote }}{{ end -}}
-      {{- range regexFindAll `[^\w)<]\.[A-Za-z_]\w*` $action -1 }},.{{ splitList "." . | last }}{{ end -}}
-      {{- if not (contains ":=" $) }},{{ regexFind `\$\w+` $action }}{{ end -}}
-      {{- if regexMatch `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` $action }},.{{ end -}}
+      {{- range regexFindAll `<.+?>` $action -1 -}}
+        ,index . {{ trimAll "<>" . | quote }}
+      {{- end -}}
+      {{- range regexFindAll `[^\w)<]\.[A-Za-z_]\w*` $action -1 -}}
+        ,.{{ splitList "." . | last }}
+      {{- end -}}
+      {{- if not (contains ":=" $) -}}
+        ,{{ regexFind `\$\w+` $action }}
+      {{- end -}}
+      {{- if regexMatch $wholeContext $action -}}
+        ,.
+      {{- end -}}
     {{- end -}}
 
     {{- $opening := eq $depth 0 | ternary "with|range|define|block" "with|range|block|if" -}}

@@ -4,6 +4,7 @@
     {{- range $name, $_ := $entries }}
       {{- $isBuiltIn := and (eq $kind "exchange") (regexMatch `^amq\.(direct|fanout|headers|match|topic)$` $name) }}
       {{- $suffix := include "rabbitmq-workers.queue.hasDeadLetterQueue" . | empty | ternary "" ".dead" }}
+
       {{- if and (regexMatch `^(amq\.|owner:)` $name) (not $isBuiltIn) }}
         - the {{ $kind }} {{ $name }} has a reserved name: choose one that doesn't begin with amq.
           or owner:
@@ -14,10 +15,13 @@
     {{- end }}
   {{- end }}
 
+  {{- $delaySuffix := printf "[.]delay[.](%s)$" (include "rabbitmq-workers.queue.delays" .) }}
   {{- range $name, $queue := .facts.queues }}
     {{- $dead := printf "%s.dead" $name }}
-    {{- $delayed := regexReplaceAll (include "rabbitmq-workers.queue.delays" $ | printf "[.]delay[.](%s)$") $name "" }}
-    {{- if and (include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue) (hasKey $.Values.queues $dead) (hasKey $.facts.queues $dead) }}
+    {{- $isDeadNameTaken := and (hasKey $.Values.queues $dead) (hasKey $.facts.queues $dead) }}
+    {{- $delayed := regexReplaceAll $delaySuffix $name "" }}
+
+    {{- if and $isDeadNameTaken (include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue) }}
       - queues.{{ $dead }} conflicts with the queue that the chart creates for the dead letters of
         {{ $name }}: choose another name, or keep only bindings and its consumers' settings. To
         limit the dead letters, set queues.{{ $name }}.deadLetter.queue to {{ $dead }}, and give
@@ -46,9 +50,7 @@
   {{- end }}
 {{- end -}}
 
-{{/*
-Reports queue settings that RabbitMQ would accept, but that would have no effect or lose messages.
-*/}}
+{{/* Reports queue settings that RabbitMQ would accept, but that would have no effect or lose messages. */}}
 {{- define "rabbitmq-workers.checks.queues" -}}
   {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml }}
     {{- if hasKey $.Values.queueDefaults $key }}
@@ -74,8 +76,9 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
       {{- if and (hasKey (dig $name dict $.Values.queues) $key) (not (has $queue.type $types)) }}
         - queues.{{ $name }}.{{ $key }} is set, but {{ $queue.type }} queues do not support it: it
           is for {{ join " and " $types }} queues
-        {{- if and (eq $key "deliveryLimit") $isConsumed }}. Limit a handler's attempts with
-          queues.{{ $name }}.retries{{ end }}
+        {{- if and (eq $key "deliveryLimit") $isConsumed -}}
+          . Limit a handler's attempts with queues.{{ $name }}.retries
+        {{- end }}
       {{- end }}
     {{- end }}
 
@@ -84,15 +87,17 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
       {{- $_ := set $settings (print "arguments." $key) $value }}
     {{- end }}
     {{- range $key, $value := $settings }}
-      {{- $path := include "rabbitmq-workers.queue.path" (list $ $name $key) }}
+      {{- $path := include "rabbitmq-workers.queue.path" (dict "root" $ "name" $name "key" $key) }}
       {{- $isLimit := has $key (list "deliveryLimit" "arguments.x-delivery-limit") }}
+      {{- $isLowLimit := and $isLimit (ge (int $value) 0) (lt (int $value) 5) }}
+
       {{- if eq $key "arguments.x-queue-type" }}
         - {{ $path }} is not allowed: set {{ trimSuffix $key $path }}type instead
       {{- else if and (eq $queue.type "quorum") (eq (toString $value) "reject-publish-dlx") }}
         - {{ $path }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a
           quorum queue. Use reject-publish, which refuses new messages, or drop-head, which removes
           the oldest ones
-      {{- else if and (eq $queue.type "quorum") $isConsumed $isLimit (ge (int $value) 0) (lt (int $value) 5) }}
+      {{- else if and (eq $queue.type "quorum") $isConsumed $isLowLimit }}
         - {{ $path }} is {{ $value }}, so a crash could dead-letter good messages of {{ $name }}:
           use at least 5, and limit a handler's attempts with queues.{{ $name }}.retries
       {{- end }}
@@ -111,15 +116,19 @@ messages would be gone before anybody read a warning. Also reports mirroring.
       - policies.{{ $key }} has ha-mode, but RabbitMQ 4 has no mirroring. Remove the ha- keys, or
         the policy. To replicate queues, list them in queues
     {{- end }}
+
     {{- $dropsOldest := and (pick $definition "max-length" "max-length-bytes") (not $definition.overflow) }}
     {{- range $name, $queue := $.facts.queues }}
       {{- if include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
-        {{- if and $dropsOldest (gt (int $policy.priority) 0) (ne $queue.type "stream") (regexMatch $policy.pattern $name) }}
+        {{- $wins := and (gt (int $policy.priority) 0) (regexMatch $policy.pattern $name) }}
+        {{- if and $dropsOldest $wins (ne $queue.type "stream") }}
           - policies.{{ $key }} limits the queue {{ $name }} without `overflow`, so RabbitMQ would
             drop its oldest messages. Set queues.{{ $name }}.maxLength or maxLengthBytes instead, or
             add `overflow: reject-publish` to the definition
         {{- end }}
-        {{- if and $definition.expires (hasKey $.facts.consumers $name) (regexMatch $policy.pattern (print $name ".delay.6h")) }}
+
+        {{- $hasDelayQueues := hasKey $.facts.consumers $name }}
+        {{- if and $definition.expires $hasDelayQueues (regexMatch $policy.pattern (print $name ".delay.6h")) }}
           - policies.{{ $key }} has `expires` and matches {{ $name }}.delay.6h, so RabbitMQ would
             delete that queue with its waiting messages: narrow the pattern
         {{- end }}
@@ -131,9 +140,12 @@ messages would be gone before anybody read a warning. Also reports mirroring.
 {{/* Prints "true" if a policy is for a queue's virtual host and type. Usage: dict "policy" POLICY "queue" QUEUE */}}
 {{- define "rabbitmq-workers.policy.isFor" -}}
   {{- $types := list "all" "queues" (printf "%s_queues" .queue.type) -}}
-  {{- if and (eq (.policy.vhost | default "/") .queue.vhost) (has (.policy.applyTo | default "all") $types) }}true{{ end -}}
+  {{- $isForType := has (.policy.applyTo | default "all") $types -}}
+  {{- $isForVhost := eq (.policy.vhost | default "/") .queue.vhost -}}
+  {{- if and $isForVhost $isForType }}true{{ end -}}
 {{- end -}}
 
+{{/* Reports bindings that the reconciler couldn't mark or remove. */}}
 {{- define "rabbitmq-workers.checks.bindings" -}}
   {{- range .facts.bindings }}
     {{- /*
@@ -144,6 +156,7 @@ messages would be gone before anybody read a warning. Also reports mirroring.
       - {{ .path }}.{{ .source }} has the routing key {{ quote .routingKey }}, and the management
         API can't remove such a binding: choose another key
     {{- end }}
+
     {{- if or (hasKey .arguments "x-owner") (hasSuffix "-with-x" (get .arguments "x-match" | toString)) }}
       - {{ .path }}.{{ .source }} has the argument x-owner, or an x-match that ends in -with-x, but
         the chart marks its bindings with x-owner: match with all or any, on headers that don't
@@ -167,17 +180,24 @@ messages would be gone before anybody read a warning. Also reports mirroring.
     {{- if and (eq .kind "queue") (eq .source ($target.exchange | default "")) }}
       {{- $knownTypes := dict "amq.topic" "topic" "amq.fanout" "fanout" (print .destination ".dead") "fanout" }}
       {{- $type := dig .source "type" (get $knownTypes .source) $.Values.exchanges }}
+
       {{- /* In a topic binding, * stands for one word and # for any number of words. */}}
       {{- $pattern := print "." .routingKey | regexQuoteMeta }}
       {{- if eq $type "topic" }}
         {{- $pattern = $pattern | replace `\.\*` `\.[^.]*` | replace `\.#` `(\.[^.]*)*` }}
       {{- end }}
+
       {{- /* Without a routing key of its own, a dead letter keeps the key that brought it to the queue. */}}
-      {{- if or (eq $type "fanout") (not $target.routingKey) (regexMatch (print "^" $pattern "$") (print "." $target.routingKey)) }}
+      {{- $keepsKey := not $target.routingKey }}
+      {{- $matchesKey := regexMatch (print "^" $pattern "$") (print "." $target.routingKey) }}
+      {{- if or (eq $type "fanout") $keepsKey $matchesKey }}
         - {{ .path }} has {{ .source }}, so {{ .destination }} would get its own dead letters, and a
-          failed message would loop forever. {{ if hasSuffix ".dead" .source }}Move that binding to
-          another queue, such as {{ .destination }}.failures{{ else }}Send the dead letters to an
-          exchange that {{ .destination }} isn't bound to{{ end }}
+          failed message would loop forever.
+        {{- if hasSuffix ".dead" .source }}
+          Move that binding to another queue, such as {{ .destination }}.failures
+        {{- else }}
+          Send the dead letters to an exchange that {{ .destination }} isn't bound to
+        {{- end }}
       {{- end }}
     {{- end }}
   {{- end }}
@@ -189,18 +209,26 @@ declare. Without it, RabbitMQ would drop messages.
 */}}
 {{- define "rabbitmq-workers.checks.targets" -}}
   {{- range .facts.bindings }}
-    {{- $error := include "rabbitmq-workers.checks.target" (dict "root" $ "subject" (print .path " has") "kind" "exchange" "vhost" .vhost "name" .source) }}
+    {{- $error := include "rabbitmq-workers.checks.target" (dict
+          "root" $
+          "subject" (print .path " has")
+          "kind" "exchange"
+          "vhost" .vhost
+          "name" .source) }}
+
     {{- /*
     Don't advise declaring QUEUE.dead if the queue's dead letters go elsewhere: the binding would
     get no messages.
     */}}
     {{- $name := trimSuffix ".dead" .source }}
     {{- $queue := dig $name dict $.facts.queues }}
-    {{- if and $error (ne $name .source) $queue.deadLetter (eq $queue.vhost .vhost) (ne (toString $queue.deadLetter.exchange) .source) }}
+    {{- $isDefaultExchange := and (ne $name .source) $queue.deadLetter (eq $queue.vhost .vhost) }}
+    {{- if and $error $isDefaultExchange (ne (toString $queue.deadLetter.exchange) .source) }}
+      {{- $setting := include "rabbitmq-workers.queue.path" (dict "root" $ "name" $name "key" "deadLetter") }}
       - {{ .path }} has {{ .source }}, the default dead-letter exchange of the queue {{ $name }},
-        but {{ include "rabbitmq-workers.queue.path" (list $ $name "deadLetter") }} turns that
-        exchange off. Set queues.{{ $name }}.deadLetter to {enabled: true}, with no other keys. The
-        dead letters of {{ $name }} then go to the queue {{ .source }} instead
+        but {{ $setting }} turns that exchange off. Set queues.{{ $name }}.deadLetter to
+        {enabled: true}, with no other keys. The dead letters of {{ $name }} then go to the queue
+        {{ .source }} instead
     {{- else }}
       {{- $error }}
     {{- end }}
@@ -216,20 +244,26 @@ declare. Without it, RabbitMQ would drop messages.
           "policies.definition.dead-letter-exchange"
           "policies.definition.alternate-exchange") }}
   {{- end }}
+
   {{- $sections := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies }}
   {{- range $places }}
     {{- $section := index (splitList "." .) 0 }}
     {{- $map := index (splitList "." .) 1 }}
     {{- $key := index (splitList "." .) 2 }}
+
     {{- range $name, $entry := get $sections $section }}
       {{- with dig $map $key "" $entry }}
         {{- $path := printf "%s.%s.%s" $section $name $map }}
         {{- if eq $section "queues" }}
-          {{- $path = include "rabbitmq-workers.queue.path" (list $ $name $map) }}
+          {{- $path = include "rabbitmq-workers.queue.path" (dict "root" $ "name" $name "key" $map) }}
         {{- end }}
         {{- $kind := eq $key "queue" | ternary "queue" "exchange" }}
         {{- include "rabbitmq-workers.checks.target" (dict
-              "root" $ "subject" (printf "%s.%s is" $path $key) "kind" $kind "vhost" ($entry.vhost | default "/") "name" (toString .)
+              "root" $
+              "subject" (printf "%s.%s is" $path $key)
+              "kind" $kind
+              "vhost" ($entry.vhost | default "/")
+              "name" (toString .)
               "needsQueue" (eq $kind "exchange")) }}
       {{- end }}
     {{- end }}
@@ -238,26 +272,36 @@ declare. Without it, RabbitMQ would drop messages.
 
 {{/*
 Reports one queue or exchange that the release refers to, but doesn't declare.
-Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange") "vhost" VHOST "name" NAME ["needsQueue" true]
+Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange")
+            "vhost" VHOST "name" NAME ["needsQueue" true]
 */}}
 {{- define "rabbitmq-workers.checks.target" -}}
   {{- $entries := eq .kind "queue" | ternary .root.facts.queues .root.Values.exchanges }}
   {{- $isDeclared := and (hasKey $entries .name) (eq .vhost (dig .name "vhost" "/" $entries)) }}
+
   {{- $source := dig (trimSuffix ".dead" .name) dict .root.facts.queues }}
-  {{- $isForDeadLetters := and (hasSuffix ".dead" .name) (include "rabbitmq-workers.queue.hasDeadLetterQueue" $source) (eq .vhost $source.vhost) }}
-  {{- $isBuiltIn := and (eq .kind "exchange") (regexMatch `^amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))$` .name) }}
+  {{- $hasDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source }}
+  {{- $isForDeadLetters := and (hasSuffix ".dead" .name) $hasDeadLetterQueue (eq .vhost $source.vhost) }}
+
+  {{- $builtIn := `^amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))$` }}
+  {{- $isBuiltIn := and (eq .kind "exchange") (regexMatch $builtIn .name) }}
+
   {{- if not (or $isDeclared $isForDeadLetters $isBuiltIn) }}
     - {{ .subject }} {{ .name }}, but there is no {{ .kind }} of that name in the virtual host
       {{ .vhost }}. Correct the name, or add it to {{ .kind }}s
-    {{- if .needsQueue }} and bind a queue to it, since an exchange keeps no messages{{ end }}
+    {{- if .needsQueue }}
+      and bind a queue to it, since an exchange keeps no messages
+    {{- end }}
   {{- end }}
 {{- end -}}
 
+{{/* Reports a virtual host that is reserved, or that the values use without listing it in `vhosts`. */}}
 {{- define "rabbitmq-workers.checks.vhosts" -}}
   {{- $vhosts := concat (list "/") .Values.vhosts -}}
   {{- if has "chart-reconciler" $vhosts }}
     - vhosts has chart-reconciler, where the reconciler keeps its notes: choose another name
   {{- end }}
+
   {{- range $key := list "queues" "exchanges" "policies" -}}
     {{- range $name, $entry := get $.Values $key -}}
       {{- if not (has ($entry.vhost | default "/") $vhosts) }}
@@ -265,6 +309,7 @@ Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange")
       {{- end }}
     {{- end }}
   {{- end }}
+
   {{- range $name, $user := .Values.users -}}
     {{- range $vhost, $_ := $user.permissions -}}
       {{- if not (has $vhost $vhosts) }}

@@ -7,18 +7,22 @@ only after the hooks have run. The checks in this file need access to the cluste
   {{- $persistence := .Values.broker.persistence }}
   {{- $wantsClaims := and $persistence.enabled (not $persistence.existingClaim) }}
   {{- $liveTemplate := dig "spec" "volumeClaimTemplates" list .facts.liveStatefulSet | first }}
+
   {{- if and .facts.liveStatefulSet (eq $wantsClaims (empty $liveTemplate)) }}
     - broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's
       volumeClaimTemplates, which are immutable. On another PersistentVolumeClaim, a broker starts
       without its messages. Undo this change, or see docs/operations/runbooks.md#change-the-volumes
   {{- else if $wantsClaims }}
-    {{- $scope := dict "root" . "live" $liveTemplate "wanted" (include "rabbitmq-workers.broker.volumeClaim" . | fromYaml) }}
+    {{- $wanted := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml }}
+    {{- $scope := dict "root" . "live" $liveTemplate "wanted" $wanted }}
     {{- /*
     Report the claim template only if the claims are fine: the runbooks that fix a claim also
     replace the template.
     */}}
-    {{- or (include "rabbitmq-workers.checks.claims" $scope) (include "rabbitmq-workers.checks.claimTemplate" $scope) }}
+    {{- $claimErrors := include "rabbitmq-workers.checks.claims" $scope }}
+    {{- or $claimErrors (include "rabbitmq-workers.checks.claimTemplate" $scope) }}
   {{- end }}
+
   {{- include "rabbitmq-workers.checks.keptVolumes" . }}
 {{- end -}}
 
@@ -28,24 +32,25 @@ Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
 */}}
 {{- define "rabbitmq-workers.checks.claimTemplate" -}}
   {{- if .live }}
+    {{- $persistence := .root.Values.broker.persistence }}
     {{- $live := include "rabbitmq-workers.claimSettings" .live | fromYaml }}
     {{- $liveSize := .live.spec.resources.requests.storage }}
+
     {{- range $key, $wanted := include "rabbitmq-workers.claimSettings" .wanted | fromYaml }}
       {{- if deepEqual $wanted (get $live $key) }}
         {{- /* Unchanged, so nothing to report. */}}
       {{- else if ne $key "size" }}
-        {{- $isGlobal := and (eq $key "storageClass") $wanted (not $.root.Values.broker.persistence.storageClass) }}
-        - broker.persistence.{{ $key }} is {{ toJson $wanted }}{{ if $isGlobal }} (from
-          global.storageClass or global.defaultStorageClass){{ end }}, but the volumes were created
-          with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes,
-          see docs/operations/runbooks.md#change-the-volumes
+        {{- $isGlobal := and (eq $key "storageClass") $wanted (not $persistence.storageClass) }}
+        {{- $origin := empty $isGlobal | ternary "" " (from global.storageClass or global.defaultStorageClass)" }}
+        - broker.persistence.{{ $key }} is {{ toJson $wanted }}{{ $origin }}, but the volumes were
+          created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new
+          volumes, see docs/operations/runbooks.md#change-the-volumes
       {{- else if lt $wanted $live.size }}
-        - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes
-          were created with {{ $liveSize }}: a volume cannot shrink. Set broker.persistence.size to
-          {{ $liveSize }}
+        - broker.persistence.size is {{ $persistence.size }}, but the volumes were created with
+          {{ $liveSize }}: a volume cannot shrink. Set broker.persistence.size to {{ $liveSize }}
       {{- else }}
-        - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes
-          were created with {{ $liveSize }}: see docs/operations/runbooks.md#grow-the-volumes
+        - broker.persistence.size is {{ $persistence.size }}, but the volumes were created with
+          {{ $liveSize }}: see docs/operations/runbooks.md#grow-the-volumes
       {{- end }}
     {{- end }}
   {{- end }}
@@ -59,7 +64,8 @@ Usage: as for claimTemplate
 {{- define "rabbitmq-workers.checks.claims" -}}
   {{- $wanted := include "rabbitmq-workers.claimSettings" .wanted | fromYaml }}
   {{- range $ordinal := until .root.facts.replicas }}
-    {{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace (printf "data-%s-%d" $.root.facts.broker $ordinal) }}
+    {{- $name := printf "data-%s-%d" $.root.facts.broker $ordinal }}
+    {{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace $name }}
       {{- $found := include "rabbitmq-workers.claimSettings" . | fromYaml }}
       {{- /*
       Ignore the claim's storage class if neither the values nor the live claim template name one:
@@ -68,6 +74,7 @@ Usage: as for claimTemplate
       {{- if not (or $wanted.storageClass (($.live).spec).storageClassName) }}
         {{- $_ := set $found "storageClass" "" }}
       {{- end }}
+
       {{- $differs := not (deepEqual (omit $found "labels" "annotations") (omit $wanted "labels" "annotations")) }}
       {{- /* A claim without the chart's label was created by hand, and may differ on purpose. */}}
       {{- $isFromChart := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
@@ -115,6 +122,7 @@ reuses the old volumes, so its brokers would wait forever for their former peers
         {{- $needed = add $ordinal 1 (mod $ordinal 2) -}}
       {{- end -}}
     {{- end -}}
+
     {{- with $left }}
       - broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and
         left the PersistentVolumeClaim{{ if gt (len .) 1 }}s{{ end }} {{ join ", " . }}. Without
@@ -135,13 +143,16 @@ the restore had worked.
       - broker.persistence.restoreFrom has {{ len . }} sources, but broker.replicas is
         {{ $replicas }}: restore as many brokers as the backup has, and scale afterwards
     {{- end }}
+
     {{- range $ordinal, $source := . }}
       {{- $name := printf "data-%s-%d" $.facts.broker $ordinal }}
       {{- $claim := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name }}
+      {{- $hasOtherSource := ne (dig "spec" "dataSource" "name" "" $claim) $source.name }}
+
       {{- if and (eq $source.kind "PersistentVolumeClaim") (eq $source.name $name) }}
         - broker.persistence.restoreFrom[{{ $ordinal }}] is the broker's own PersistentVolumeClaim,
           which the broker uses without a restore. Remove restoreFrom
-      {{- else if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}
+      {{- else if and $claim (or $.Release.IsInstall $hasOtherSource) }}
         - broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the
           PersistentVolumeClaim {{ $name }} exists. To keep its messages, remove restoreFrom. To
           lose its messages and restore the backup, uninstall the release and delete that
@@ -183,11 +194,15 @@ without its messages.
           {{- end }}
         {{- end }}
       {{- end }}
-      {{- $new := .Values.broker.env.RABBITMQ_NODENAME | default (include "rabbitmq-workers.broker.nodeName" .) | toString }}
-      {{- range $variable, $value := dict "$(POD_NAME)" (print $name "-0") "$(POD_NAMESPACE)" .Release.Namespace }}
+
+      {{- $default := include "rabbitmq-workers.broker.nodeName" . }}
+      {{- $new := .Values.broker.env.RABBITMQ_NODENAME | default $default | toString }}
+      {{- $variables := dict "$(POD_NAME)" (print $name "-0") "$(POD_NAMESPACE)" .Release.Namespace }}
+      {{- range $variable, $value := $variables }}
         {{- $old = replace $variable $value $old }}
         {{- $new = replace $variable $value $new }}
       {{- end }}
+
       {{- if and $old (ne $old $new) }}
         - clusterDomain or broker.env.RABBITMQ_NODENAME would rename the node from {{ $old }} to
           {{ $new }}, and it would not find its messages: undo this change
@@ -209,11 +224,14 @@ release, so running both needs broker.allowOtherBroker.
       {{- range .spec.template.spec.containers }}
         {{- $isRabbitMQ = or $isRabbitMQ (eq .name "rabbitmq") }}
       {{- end }}
+
       {{- $hasClaim := .spec.volumeClaimTemplates }}
       {{- range .spec.template.spec.volumes }}
         {{- $hasClaim = or $hasClaim .persistentVolumeClaim }}
       {{- end }}
-      {{- $isThisChart := and (eq (get .metadata.labels "app.kubernetes.io/component") "broker") (hasSuffix "-broker" .metadata.name) }}
+
+      {{- $isBroker := eq (get .metadata.labels "app.kubernetes.io/component") "broker" }}
+      {{- $isThisChart := and $isBroker (hasSuffix "-broker" .metadata.name) }}
       {{- if and $isRabbitMQ $hasClaim (not $isThisChart) }}
         - the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if
           this upgrade removes that chart, the new broker starts without its queues, users and

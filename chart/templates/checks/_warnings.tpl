@@ -5,15 +5,23 @@ don't do what they seem to.
 {{- define "rabbitmq-workers.warnings" -}}
   {{- if .Values.broker.enabled }}
     {{- include "rabbitmq-workers.warnings.broker" . | include "rabbitmq-workers.unwrap" }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.policies" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about policies.") }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.users" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about users.") }}
+
+    {{- $policies := include "rabbitmq-workers.warnings.policies" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $policies "more" "WARNING: and %d more about policies.") }}
+
+    {{- $users := include "rabbitmq-workers.warnings.users" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $users "more" "WARNING: and %d more about users.") }}
   {{- end }}
+
   {{- if .facts.hasReconciler }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.queues" . | include "rabbitmq-workers.unwrap") "more" "WARNING: and %d more about queues.") }}
+    {{- $queues := include "rabbitmq-workers.warnings.queues" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $queues "more" "WARNING: and %d more about queues.") }}
   {{- end }}
+
   {{- include "rabbitmq-workers.warnings.workers" . | include "rabbitmq-workers.unwrap" }}
 {{- end -}}
 
+{{/* Warns about a broker that can lose messages, be down or expose passwords. */}}
 {{- define "rabbitmq-workers.warnings.broker" -}}
   {{- with .Values.broker }}
     {{- if not .persistence.enabled }}
@@ -27,6 +35,7 @@ don't do what they seem to.
       WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted
         PersistentVolumeClaim from that old backup. Remove it once the brokers run.
     {{- end }}
+
     {{- if eq $.facts.replicas 1 }}
       WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate
         one failure.
@@ -35,7 +44,9 @@ don't do what they seem to.
       WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag
         {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
     {{- end }}
-    {{- with regexReplaceAll `(?m)^\s*%.*` .advancedConfig "" | regexFind `\{\s*\w*(password|passphrase|secret|secret_key|_pass|_token)\s*,\s*<*"` }}
+
+    {{- $terms := regexReplaceAll `(?m)^\s*%.*` .advancedConfig "" }}
+    {{- with regexFind `\{\s*\w*(password|passphrase|secret|secret_key|_pass|_token)\s*,\s*<*"` $terms }}
       WARNING: broker.advancedConfig has {{ regexFind `\w+` . }} in plain text, visible to anyone
         who can read ConfigMaps. If rabbitmq.conf has that setting, set it to `$(NAME)` in
         broker.extraConfig, and broker.env.NAME to a `secretKeyRef`.
@@ -57,11 +68,15 @@ don't do what they seem to.
           broker.service.ports.
       {{- end }}
     {{- end }}
-    {{- if and (not .tls.enabled) (or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated")) }}
+
+    {{- $hasTlsValues := or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated") }}
+    {{- if and $hasTlsValues (not .tls.enabled) }}
       WARNING: broker.tls.enabled is false: your other broker.tls values have no effect, and traffic
         is unencrypted.
     {{- end }}
-    {{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
+
+    {{- $isTlsOnly := and .tls.enabled (not .tls.plainListeners) }}
+    {{- if and .extraPorts $isTlsOnly (not (regexMatch `\.ssl\b` .extraConfig)) }}
       WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers
         AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to
         broker.extraConfig.
@@ -69,6 +84,7 @@ don't do what they seem to.
   {{- end }}
 {{- end -}}
 
+{{/* Warns about a user who may do nothing. */}}
 {{- define "rabbitmq-workers.warnings.users" -}}
   {{- range $name, $user := .Values.users }}
     {{- if not (or .tags (get $.facts.permissions $name)) }}
@@ -83,10 +99,11 @@ don't do what they seem to.
   {{- range $worker := .facts.workers -}}
     {{- range $queue := eq .role "consumer" | ternary .queues list -}}
       {{- if eq (dig $queue "type" "" $.facts.queues) "classic" }}
-        WARNING: {{ $worker.path }} consumes from {{ $queue }}, and
-          {{ include "rabbitmq-workers.queue.path" (list $ $queue "type") }} is classic: a message
-          that crashes the worker is redelivered forever. Use quorum.
+        {{- $setting := include "rabbitmq-workers.queue.path" (dict "root" $ "name" $queue "key" "type") }}
+        WARNING: {{ $worker.path }} consumes from {{ $queue }}, and {{ $setting }} is classic: a
+          message that crashes the worker is redelivered forever. Use quorum.
       {{- end }}
+
       {{- with dig $queue "deadLetter" dict $.Values.queues }}
         {{- if not (or (dig "enabled" true .) .exchange .queue) }}
           WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and those over
@@ -104,6 +121,8 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
 {{- define "rabbitmq-workers.warnings.policies" -}}
   {{- range $name, $queue := .facts.queues }}
     {{- $deadLetter := $queue.deadLetter | default dict }}
+    {{- $hasDeadLetters := or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue }}
+
     {{- range $key, $policy := $.Values.policies }}
       {{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
       {{- /*
@@ -112,7 +131,8 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
       */}}
       {{- $mayMatch := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
       {{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
-      {{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
+
+      {{- if and $wins $hasDeadLetters (not (hasKey .definition "dead-letter-exchange")) }}
         WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
           no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or
           narrow the pattern.
@@ -125,6 +145,7 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
   {{- end }}
 {{- end -}}
 
+{{/* Warns about workers that would drop messages, ignore a value or lack their image. */}}
 {{- define "rabbitmq-workers.warnings.workers" -}}
   {{- with .Values.queueDefaults }}
     {{- if not (or .deadLetter.enabled .deadLetter.exchange .deadLetter.queue) }}
@@ -132,6 +153,7 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
         dropped.
     {{- end }}
   {{- end }}
+
   {{- range $name, $queue := .Values.queues }}
     {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" $ | fromYaml }}
       {{- if and (hasKey $queue $key) (not (hasKey $.facts.consumers $name)) }}
@@ -140,10 +162,12 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
       {{- end }}
     {{- end }}
   {{- end }}
+
   {{- if and .Values.monitoring.podMonitor.enabled .facts.workers (not .facts.scrapedWorkers) }}
     WARNING: monitoring.podMonitor.enabled has no effect, since no worker has a port named metrics.
       Add one to {{ (last .facts.workers).path }}.ports.
   {{- end }}
+
   {{- with include "rabbitmq-workers.missingImage" . }}
     WARNING: {{ . }}.
   {{- end }}

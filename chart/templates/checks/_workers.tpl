@@ -1,4 +1,9 @@
+{{/* Runs the checks of each worker, and those of the workers as a whole. */}}
 {{- define "rabbitmq-workers.checks.workers" -}}
+  {{- $reservedNames := list
+        "producer" "consumer" "test" "code-check" "worker-(code|installer|queues)" "scaler" "schedule"
+        "(reconciler|guard)(-topology)?" "await" "doctor" "preflight" "workers-dashboard" "broker.*" }}
+
   {{- range .facts.workers }}
     {{- include "rabbitmq-workers.checks.ownKeys" . }}
     {{- include "rabbitmq-workers.checks.framework" . }}
@@ -12,13 +17,15 @@
     {{- else if .hasFramework }}
       {{- include "rabbitmq-workers.checks.consumer" . }}
     {{- end }}
+
     {{- if or .componentValues.extraVolumes .componentValues.extraVolumeMounts }}
       {{- $pod := (include "rabbitmq-workers.worker.template" . | fromYaml).spec }}
       {{- if $pod }}
         {{- include "rabbitmq-workers.checks.mounts" (dict "path" .path "pod" $pod) }}
       {{- end }}
     {{- end }}
-    {{- if regexMatch `^workers\.(producer|consumer|test|code-check|worker-(code|installer|queues)|scaler|schedule|(reconciler|guard)(-topology)?|await|doctor|preflight|workers-dashboard|broker.*)$` .path }}
+
+    {{- if regexMatch (printf `^workers\.(%s)$` (join "|" $reservedNames)) .path }}
       - {{ .path }}: that name is reserved for the chart's own objects: choose another name
     {{- end }}
   {{- end }}
@@ -31,24 +38,27 @@
   {{- if and $missingImage (include "rabbitmq-workers.lookup.hasCluster" .) }}
     - {{ $missingImage }}
   {{- end }}
+
   {{- if not (or .facts.hasReconciler .facts.workers) }}
     - broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers
       is enabled: there is nothing to install
   {{- end }}
 {{- end -}}
 
+{{/* Reports schedules whose CronJobs would have the same name, or whose queue has no consumer. */}}
 {{- define "rabbitmq-workers.checks.schedules" -}}
   {{- $keys := dict }}
   {{- range $key, $schedule := .Values.schedules }}
-    {{- $name := include "rabbitmq-workers.schedule.name" (list $ $key) }}
+    {{- $name := include "rabbitmq-workers.schedule.name" (dict "root" $ "key" $key) }}
     {{- if hasKey $keys $name }}
       - schedules.{{ $key }} and schedules.{{ get $keys $name }} would both be the CronJob
         {{ $name }}: rename one
     {{- else if not (hasKey $.facts.consumers .queue) }}
       - schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues.
         Correct the name. To turn the schedule off, set schedules.{{ $key }} to null
-      {{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) }}. Consumers with framework
-        none don't count{{ end }}
+      {{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) -}}
+        . Consumers with framework none don't count
+      {{- end }}
     {{- end }}
     {{- $_ := set $keys $name $key }}
   {{- end }}
@@ -63,6 +73,7 @@ overwrite the other.
   {{- if .Values.broker.enabled }}
     {{- $components = prepend $components (dict "path" "broker" "componentValues" .Values.broker) }}
   {{- end }}
+
   {{- $creators := dict }}
   {{- range $components }}
     {{- $account := .componentValues.serviceAccount }}
@@ -91,6 +102,7 @@ Usage: SCOPE
       - {{ $.path }}.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
     {{- end }}
   {{- end }}
+
   {{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
     - {{ $.path }}.{{ $key }} is set, but all workers share that value: move it to
       workerDefaults.{{ $key }}
@@ -101,7 +113,11 @@ Usage: SCOPE
   sections while this worker falls back to the built-in default. That default would log and discard
   real messages, publish Hello World, or use a queue that no other worker uses.
   */}}
-  {{- $builtIn := dict "handler" "sample_workers.consumer:handle" "queues" (list "test") "source" "sample_workers.producer:greetings" "queue" "test" }}
+  {{- $builtIn := dict
+        "handler" "sample_workers.consumer:handle"
+        "queues" (list "test")
+        "source" "sample_workers.producer:greetings"
+        "queue" "test" }}
   {{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
     {{- $notInherited := get (get $.root.Values $.role) $key }}
     {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
@@ -113,6 +129,7 @@ Usage: SCOPE
   {{- end }}
 {{- end -}}
 
+{{/* Reports a worker that uses the queue of `helm test`, or the wrong virtual host. */}}
 {{- define "rabbitmq-workers.checks.workerQueues" -}}
   {{- $values := .root.Values }}
   {{- if and $values.tests.enabled (has .root.facts.testQueue .queues) }}
@@ -145,6 +162,7 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.checks.disruptionBudget" -}}
   {{- $budget := .componentValues.podDisruptionBudget }}
   {{- $replicas := eq .componentValues.autoscaling.type "none" | ternary (int .componentValues.replicas) 0 }}
+
   {{- if $budget.enabled }}
     {{- if .isJob }}
       - {{ $.path }}.kind is Job, but {{ $.path }}.podDisruptionBudget.enabled is true: disable the
@@ -160,20 +178,24 @@ Usage: SCOPE
   {{- end }}
 {{- end -}}
 
+{{/* Reports a producer whose messages may be too large for the broker, or whose Job would never end. */}}
 {{- define "rabbitmq-workers.checks.producer" -}}
   {{- $body := include "rabbitmq-workers.bytes" .componentValues.maxBody | int64 }}
   {{- with .root.Values.broker }}
-    {{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
+    {{- $hasCustomLimit := contains "max_message_size" (print .extraConfig .advancedConfig) }}
+    {{- if and .enabled (gt $body (mul 16 1024 1024)) (not $hasCustomLimit) }}
       - {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.componentValues.maxBody }}, but
         the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
     {{- end }}
   {{- end }}
+
   {{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
     - {{ $.path }}.kind is Job, but {{ $.path }}.source is the sample producer, which never ends:
       use Deployment, or a finite source
   {{- end }}
 {{- end -}}
 
+{{/* Reports a consumer of a stream, and a prefetch that is too small for the other options. */}}
 {{- define "rabbitmq-workers.checks.consumer" -}}
   {{- /*
   Check the worker's options and each queue's separately, without merging them: a handler's
@@ -183,11 +205,12 @@ Usage: SCOPE
   {{- range .queues }}
     {{- $_ := set $places (print "queues." .) (dig . dict $.root.Values.queues) }}
     {{- if eq (dig "queues" . "type" "" $.root.facts) "stream" }}
-      - {{ $.path }}.queues has {{ . }}, but
-        {{ include "rabbitmq-workers.queue.path" (list $.root . "type") }} is stream, which workers
-        cannot consume: use quorum
+      {{- $setting := include "rabbitmq-workers.queue.path" (dict "root" $.root "name" . "key" "type") }}
+      - {{ $.path }}.queues has {{ . }}, but {{ $setting }} is stream, which workers cannot consume:
+        use quorum
     {{- end }}
   {{- end }}
+
   {{- range $path, $options := $places }}
     {{- range $key, $number := pick $options "concurrency" "batch" }}
       {{- if and $options.prefetch (lt (int $options.prefetch) (int $number)) }}
@@ -214,11 +237,12 @@ would shrink to one pod and stay there.
       Only a consumer can scale to 0, with {{ $.path }}.autoscaling.type set to keda
   {{- end }}
 
+  {{- $cpuRequest := ((.componentValues.resources).requests).cpu }}
   {{- if and .isJob (ne $scaling.type "none") }}
     - {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}, and a Job
       cannot autoscale. Set {{ $.path }}.autoscaling.type to none, and choose the number of pods
       with {{ $.path }}.replicas
-  {{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .componentValues))) }}
+  {{- else if and (eq $scaling.type "hpa") (not $scaling.hpa.metrics) (not $cpuRequest) }}
     - {{ $.path }}.autoscaling.type is hpa and scales on a percentage of
       {{ $.path }}.resources.requests.cpu, which is not set: set it, or
       {{ $.path }}.autoscaling.hpa.metrics
@@ -226,7 +250,8 @@ would shrink to one pod and stay there.
     - {{ $.path }}.autoscaling.type is keda, which scales only consumers: set
       {{ $.path }}.autoscaling.type to hpa or none
   {{- else if eq $scaling.type "keda" }}
-    {{- if not (or $root.facts.hasReconciler (and $scaling.keda.authentication $scaling.keda.managementUrl)) }}
+    {{- $hasConnection := and $scaling.keda.authentication $scaling.keda.managementUrl }}
+    {{- if not (or $root.facts.hasReconciler $hasConnection) }}
       - {{ $.path }}.autoscaling.type is keda, and broker.enabled is false: set
         {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl
         so that KEDA can query the external broker
@@ -244,6 +269,7 @@ would shrink to one pod and stay there.
         {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set
         {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
     {{- end }}
+
     {{- range .queues }}
       {{- if contains " " . }}
         - {{ $.path }}.autoscaling.type is keda, but the queue {{ . }} has a space in its name,

@@ -1,7 +1,9 @@
 {{- /*
 Refuses values that would lose messages, stop a broker or fail silently, and lists all of them at
-once. Other mistakes are left to values.schema.json and the API server. A check prints one line per
-error, starting with a dash.
+once. Other mistakes are left to values.schema.json and the API server.
+
+A check prints each error on a new line that starts with a dash. A long error continues on indented
+lines, which `unwrap` joins. A check takes the root context, unless its comment says otherwise.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with include "rabbitmq-workers.checks" . | include "rabbitmq-workers.unwrap" | trim -}}
@@ -18,27 +20,34 @@ error, starting with a dash.
     {{- include "rabbitmq-workers.checks.broker" . }}
     {{- include "rabbitmq-workers.checks.version" . }}
     {{- include "rabbitmq-workers.checks.extraConfig" . }}
+    {{- include "rabbitmq-workers.checks.advancedConfig" . }}
     {{- include "rabbitmq-workers.checks.brokerEnv" . }}
     {{- include "rabbitmq-workers.checks.memory" . }}
     {{- include "rabbitmq-workers.checks.disk" . }}
+
     {{- include "rabbitmq-workers.checks.usernames" . }}
     {{- include "rabbitmq-workers.checks.permissions" . }}
     {{- include "rabbitmq-workers.checks.secrets" . }}
     {{- include "rabbitmq-workers.checks.ignoredPasswords" . }}
     {{- include "rabbitmq-workers.checks.cookie" . }}
+
     {{- or (include "rabbitmq-workers.checks.tlsSource" .) (include "rabbitmq-workers.checks.tls" .) }}
     {{- include "rabbitmq-workers.checks.ports" . }}
     {{- include "rabbitmq-workers.checks.serviceType" . }}
+
     {{- include "rabbitmq-workers.checks.volumes" . }}
     {{- include "rabbitmq-workers.checks.restore" . }}
     {{- include "rabbitmq-workers.checks.nodeNames" . }}
     {{- include "rabbitmq-workers.checks.otherBroker" . }}
+
     {{- include "rabbitmq-workers.checks.vhosts" . }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.checks.policies" . | include "rabbitmq-workers.unwrap") "more" "- and %d more about policies") }}
+    {{- $policies := include "rabbitmq-workers.checks.policies" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $policies "more" "- and %d more about policies") }}
     {{- include "rabbitmq-workers.checks.unusedExternalBroker" . }}
   {{- else }}
     {{- include "rabbitmq-workers.checks.externalBroker" . }}
   {{- end }}
+
   {{- if .facts.hasReconciler }}
     {{- include "rabbitmq-workers.checks.topologyNames" . }}
     {{- include "rabbitmq-workers.checks.queues" . }}
@@ -46,6 +55,7 @@ error, starting with a dash.
     {{- include "rabbitmq-workers.checks.deadLetterLoops" . }}
     {{- include "rabbitmq-workers.checks.targets" . }}
   {{- end }}
+
   {{- include "rabbitmq-workers.checks.requests" . }}
   {{- include "rabbitmq-workers.checks.units" . }}
   {{- include "rabbitmq-workers.checks.workers" . }}
@@ -54,6 +64,7 @@ error, starting with a dash.
   {{- include "rabbitmq-workers.checks.codeFiles" . }}
   {{- include "rabbitmq-workers.checks.codeSize" . }}
   {{- include "rabbitmq-workers.checks.packageIndex" . }}
+
   {{- include "rabbitmq-workers.checks.monitoring" . }}
   {{- include "rabbitmq-workers.checks.networkPolicy" . }}
   {{- include "rabbitmq-workers.checks.dnsPolicy" . }}

@@ -21,8 +21,8 @@ Usage: root
     - upgrade
     {{- . | nindent 4 }}
 {{- end }}
-# Helm runs the stored hook of the revision that it goes back to. So every revision has this Job, and nothing in it depends
-# on `lookup` or .Release.IsInstall.
+# Helm runs the stored hook of the revision that it goes back to. So every revision has this Job,
+# and nothing in it depends on `lookup` or .Release.IsInstall.
 - name: rollback-guard
   events: pre-rollback
   mayShrink: true
@@ -82,6 +82,7 @@ Without `lookup`, an unset broker.replicas renders as 1, even if the release has
   {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
   {{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
   {{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+
   {{- if not .facts.liveStatefulSet -}}
     {{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
     true
@@ -112,15 +113,19 @@ Usage: root
 {{- define "rabbitmq-workers.generatedCredentials" -}}
   {{- $paths := list -}}
   {{- with .Values.broker.auth -}}
-    {{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) -}}
+    {{- $hasScalerPassword := or .scalerPassword (not $.facts.scaler) -}}
+    {{- $hasAllValues := and .password .workerPassword .erlangCookie $hasScalerPassword -}}
+    {{- if not (or .existingSecret $hasAllValues) -}}
       {{- $paths = append $paths "broker.auth.existingSecret" -}}
     {{- end -}}
   {{- end -}}
+
   {{- range $name, $_ := .Values.users -}}
     {{- if not (or .existingSecret .password) -}}
       {{- $paths = append $paths (printf "users.%s.existingSecret" $name) -}}
     {{- end -}}
   {{- end -}}
+
   {{- with .Values.broker.tls -}}
     {{- if and .enabled (eq .source "generated") -}}
       {{- $paths = append $paths "broker.tls.source" -}}
@@ -153,9 +158,7 @@ CHECKSUM: {{ quote .facts.state.checksum }}
 {{- include "rabbitmq-workers.admin.cookieSource" . }}
 {{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
 {{- include "rabbitmq-workers.admin.caSource" . }}
-{{- /*
-What the previous revision recorded in the brokers' ConfigMap, see broker/configmap.yaml.
-*/}}
+{{- /* What the previous revision recorded in the brokers' ConfigMap, see broker/configmap.yaml. */}}
 - configMap:
     name: {{ .facts.broker }}
     optional: true
@@ -179,6 +182,7 @@ Usage: dict "componentValues" VALUES "percent" NUMBER
     {{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
     {{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
     {{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
+
     {{- if eq $name "cpu" -}}
       {{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
     {{- else -}}

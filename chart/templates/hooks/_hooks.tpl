@@ -5,7 +5,7 @@ again, and the Job would wait for its volume until the deadline.
 Usage: dict "hook" EVENTS "weight" ORDER
 */}}
 {{- define "rabbitmq-workers.hookFiles" -}}
-  helm.sh/hook: {{ .hook }}
+helm.sh/hook: {{ .hook }}
 helm.sh/hook-weight: {{ quote .weight }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 argocd.argoproj.io/hook-delete-policy: HookFailed
@@ -18,14 +18,14 @@ which has a GitCommit in its version. Programs that embed Helm have none.
 Usage: dict "root" $ "hook" EVENTS "logs" POLICY ["weight" ORDER]
 */}}
 {{- define "rabbitmq-workers.hookJob" -}}
-  helm.sh/hook: {{ .hook }}
-  {{- with .weight }}
+helm.sh/hook: {{ .hook }}
+{{- with .weight }}
 helm.sh/hook-weight: {{ quote . }}
-  {{- end }}
+{{- end }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-  {{- if .root.Capabilities.HelmVersion.GitCommit }}
+{{- if .root.Capabilities.HelmVersion.GitCommit }}
 helm.sh/hook-output-log-policy: {{ .logs }}
-  {{- end }}
+{{- end }}
 {{- end -}}
 
 {{/*
@@ -44,8 +44,8 @@ check. Each appends its own inputs.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.hookInputs" -}}
-  {{ splitList "+" .root.Chart.Version | first }}
-{{ include "rabbitmq-workers.podMetadata" . }}
-{{ include "rabbitmq-workers.podSpec" . }}
-{{ include "rabbitmq-workers.resourcesAndSecurity" .componentValues }}
+  {{- splitList "+" .root.Chart.Version | first | println -}}
+  {{- include "rabbitmq-workers.podMetadata" . | println -}}
+  {{- include "rabbitmq-workers.podSpec" . | println -}}
+  {{- include "rabbitmq-workers.resourcesAndSecurity" .componentValues -}}
 {{- end -}}

@@ -4,7 +4,9 @@ the brokers refused, and what is left over on them.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.revision)) -}}
+{{- $revision := toJson .facts.revision -}}
+{{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" $revision) -}}
+
 {{- range $suffix, $events := dict "await" "post-install,post-upgrade" "rollback-await" "post-rollback" }}
 {{- $spec := include "rabbitmq-workers.await.spec" (dict "root" $ "events" $events "service" $service) }}
 {{- $name := include "rabbitmq-workers.hookName" (dict "root" $ "suffix" $suffix "spec" $spec) }}
@@ -12,28 +14,33 @@ the brokers refused, and what is left over on them.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" $ "hook" $events "logs" "hook-succeeded,hook-failed") | fromYaml }}
+  {{- $hook := dict "root" $ "hook" $events "logs" "hook-succeeded,hook-failed" }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" $hook | fromYaml }}
   {{- /*
   Argo CD skips this hook. As a PostSync hook, it would keep a bad sync running until the hook can
   start, and so block the next sync, which reverts the mistake.
   */}}
   {{- $_ := set $annotations "argocd.argoproj.io/hook" "Skip" }}
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "await" "name" $name "annotations" $annotations) | nindent 2 }}
+  {{- $metadata := dict "root" $ "component" "await" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   {{- $spec | nindent 2 }}
 {{- end }}
+
 {{- if .Values.broker.enabled }}
 ---
 # Lists the brokers that are updated and ready, for the Jobs above.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- /* Each revision of the brokers gets its own name, or a DNS cache could answer with the old ones. */}}
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "await" "name" $service "annotations" (dict
+  {{- $annotations := dict
         "helm.sh/hook" "post-install,post-upgrade,post-rollback"
         "helm.sh/hook-weight" "-1"
         "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-        "argocd.argoproj.io/hook" "Skip")) | nindent 2 }}
+        "argocd.argoproj.io/hook" "Skip" }}
+  {{- /* Each revision of the brokers gets its own name, or a DNS cache could answer with the old ones. */}}
+  {{- $metadata := dict "root" . "component" "await" "name" $service "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   clusterIP: None
   {{- include "rabbitmq-workers.broker.ipFamilies" .Values.broker.service }}
@@ -60,6 +67,7 @@ Usage: dict "root" $ "events" EVENTS "service" NAME
 {{- if $isRollback -}}
   {{- $timeout = min $timeout 120 -}}
 {{- end -}}
+
 backoffLimit: 0
 activeDeadlineSeconds: {{ add $timeout 300 }}
 ttlSecondsAfterFinished: 3600
@@ -100,5 +108,6 @@ template:
           - name: code
             mountPath: /code/admin
     volumes:
-      {{- include "rabbitmq-workers.admin.codeVolume" (dict "root" $root "configMaps" $root.facts.adminCode) | nindent 6 }}
+      {{- $code := dict "root" $root "configMaps" $root.facts.adminCode }}
+      {{- include "rabbitmq-workers.admin.codeVolume" $code | nindent 6 }}
 {{- end -}}

@@ -10,6 +10,7 @@ release's Secrets, volumes and ServiceAccounts may not exist yet.
     {{- $_ := set $modules $path $text -}}
   {{- end -}}
 {{- end -}}
+
 {{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}
 {{- /*
@@ -29,21 +30,28 @@ keep it from ending.
       "affinity" (pick $worker.componentValues.affinity "nodeAffinity")
       "terminationGracePeriodSeconds" 5 -}}
 {{- $scope := dict "root" . "component" "code-check" "componentValues" $values -}}
+
 {{- $script := .Subcharts.runtime.Files.Get "installer/check_syntax.py" -}}
-{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) $worker.image $worker.pullPolicy $script (toJson $modules) -}}
+{{- $sharedInputs := include "rabbitmq-workers.hookInputs" $scope -}}
+{{- $inputs := print $sharedInputs $worker.image $worker.pullPolicy $script (toJson $modules) -}}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" $inputs) -}}
+
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" "pre-install,pre-upgrade" "weight" -1) | fromYaml }}
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "code-check" "name" $name "annotations" $annotations) | nindent 2 }}
+  {{- $hook := dict "hook" "pre-install,pre-upgrade" "weight" -1 }}
+  {{- $annotations := include "rabbitmq-workers.hookFiles" $hook | fromYaml }}
+  {{- $metadata := dict "root" . "component" "code-check" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 {{ include "rabbitmq-workers.codeFiles.data" $modules }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" . "hook" "pre-install,pre-upgrade" "logs" "hook-failed") | fromYaml }}
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "code-check" "name" $name "annotations" $annotations) | nindent 2 }}
+  {{- $hook := dict "root" . "hook" "pre-install,pre-upgrade" "logs" "hook-failed" }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" $hook | fromYaml }}
+  {{- $metadata := dict "root" . "component" "code-check" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   backoffLimit: 0
   {{- /*

@@ -7,20 +7,24 @@ code, and it sees the old Secrets, which match the running brokers.
 {{- if .facts.hasReconciler -}}
 {{- $events := .facts.isShared | ternary "pre-install,pre-upgrade" "pre-upgrade,pre-rollback" -}}
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
+
 {{- $guard := include "rabbitmq-workers.componentName" (dict "root" . "component" "guard") -}}
 {{- $configMaps := dict $guard "{common,brokers,guard}/*" -}}
 {{- if .facts.isShared -}}
   {{- $configMaps = include "rabbitmq-workers.admin.configMaps" $guard | fromYaml -}}
 {{- end -}}
+
 {{- range $name, $packages := $configMaps }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" $annotations) | nindent 2 }}
+  {{- $metadata := dict "root" $ "component" "guard" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 data:
   {{- include "rabbitmq-workers.admin.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
 {{- end }}
+
 {{- if .facts.isShared }}
 ---
 apiVersion: v1
@@ -28,7 +32,8 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) | nindent 2 }}
 type: Opaque
-{{ dict "desired.json" .facts.state.desired "release.json" .facts.state.release | include "rabbitmq-workers.stringData" }}
+{{- $files := dict "desired.json" .facts.state.desired "release.json" .facts.state.release }}
+{{ include "rabbitmq-workers.stringData" $files }}
 {{- end }}
 
 {{- range include "rabbitmq-workers.guard.jobs" . | fromYamlArray }}
@@ -38,17 +43,17 @@ type: Opaque
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- /*
-  Weight 1 runs the guard last: once it has removed brokers, no other hook may refuse the change.
-  */}}
-  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" $ "hook" .events "weight" 1 "logs" "hook-succeeded,hook-failed") | fromYaml }}
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" $annotations) | nindent 2 }}
+  {{- /* Weight 1 runs the guard last: once it has removed brokers, no other hook may refuse the change. */}}
+  {{- $hook := dict "root" $ "hook" .events "weight" 1 "logs" "hook-succeeded,hook-failed" }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" $hook | fromYaml }}
+  {{- $metadata := dict "root" $ "component" "guard" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   {{- $spec | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Usage: dict "root" $ "job" (an entry of guard.jobs) "configMaps" MAP */}}
+{{/* The spec of a guard's Job. Usage: dict "root" $ "job" (an entry of guard.jobs) "configMaps" MAP */}}
 {{- define "rabbitmq-workers.guard.spec" -}}
 {{- $values := .root.facts.preHook -}}
 {{- $scope := dict "root" .root "component" "guard" "componentValues" $values -}}
@@ -68,8 +73,10 @@ template:
       The guard gets 25% of one container's limits and its sidecar 75%, so that a ResourceQuota on limits
       is less likely to block a rollback. Requests aren't split: each container asks for the full amount.
       */}}
-      {{- $values = include "rabbitmq-workers.guard.scaleLimits" (dict "componentValues" $scope.componentValues "percent" 25) | fromJson }}
-      {{- $sidecar := include "rabbitmq-workers.guard.scaleLimits" (dict "componentValues" $scope.componentValues "percent" 75) | fromJson }}
+      {{- $guardShare := dict "componentValues" $scope.componentValues "percent" 25 }}
+      {{- $sidecarShare := dict "componentValues" $scope.componentValues "percent" 75 }}
+      {{- $values = include "rabbitmq-workers.guard.scaleLimits" $guardShare | fromJson }}
+      {{- $sidecar := include "rabbitmq-workers.guard.scaleLimits" $sidecarShare | fromJson }}
       {{- include "rabbitmq-workers.tools.container" (dict "root" .root "componentValues" $sidecar) | nindent 6 }}
         # A sidecar: it ends with the main container.
         restartPolicy: Always
@@ -78,7 +85,8 @@ template:
       - name: guard
         {{- include "rabbitmq-workers.admin.image" .root | nindent 8 }}
         command: {{ toJson .job.command }}
-        {{- include "rabbitmq-workers.env" (list (include "rabbitmq-workers.guard.env" .root | fromYaml) (dict "PYTHONPATH" "/code")) | nindent 8 }}
+        {{- $env := include "rabbitmq-workers.guard.env" .root | fromYaml }}
+        {{- include "rabbitmq-workers.env" (list $env (dict "PYTHONPATH" "/code")) | nindent 8 }}
         {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 8 }}
         volumeMounts:
           - name: code

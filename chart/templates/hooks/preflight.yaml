@@ -9,18 +9,24 @@ wouldn't print the log of an init container in the guard.
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
 {{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
-{{- if ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
+{{- $restartsBrokers := ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
+
+{{- if $restartsBrokers -}}
 {{- $broker := .Values.broker -}}
 {{- $values := include "rabbitmq-workers.preflight.values" . | fromJson -}}
 {{- $scope := dict "root" . "component" "preflight" "componentValues" $values -}}
+
 {{- /*
 Put the image's tag in the Job's name: if the image can't be pulled, that name is all that Helm
 prints.
 */ -}}
-{{- $tag := regexReplaceAll "[^a-z0-9]+" ($broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
+{{- $tag := $broker.image.tag | default .Chart.AppVersion | toString | lower -}}
+{{- $tag = regexReplaceAll "[^a-z0-9]+" $tag "-" | trunc 24 -}}
 {{- $suffix := printf "-preflight-%s" $tag | trimSuffix "-" -}}
 {{- $prefix := trunc (sub 54 (len $suffix) | int) .facts.fullname | trimSuffix "-" -}}
 {{- $hash := print (include "rabbitmq-workers.hookInputs" $scope) (toJson .facts.revision) | sha256sum | trunc 8 -}}
+{{- $jobName := print $prefix $suffix "-" $hash -}}
+
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -39,8 +45,10 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- /* Run before the guard, whose sidecar may need the same image. */}}
-  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" . "hook" "pre-upgrade" "weight" -2 "logs" "hook-succeeded,hook-failed") | fromYaml }}
-  {{- include "rabbitmq-workers.metadata" (merge (dict "name" (print $prefix $suffix "-" $hash) "annotations" $annotations) $scope) | nindent 2 }}
+  {{- $hook := dict "root" . "hook" "pre-upgrade" "weight" -2 "logs" "hook-succeeded,hook-failed" }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" $hook | fromYaml }}
+  {{- $metadata := merge (dict "name" $jobName "annotations" $annotations) $scope }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: {{ int .Values.broker.preflight.timeoutSeconds }}
@@ -87,10 +95,9 @@ Usage: root
   {{- $_ := set $values "nodeSelector" .Values.broker.nodeSelector -}}
   {{- $_ := set $values "tolerations" .Values.broker.tolerations -}}
 
-  {{- /*
-  Use the running brokers' ServiceAccount: it is sure to exist, and may have the image's pull secret.
-  */ -}}
-  {{- $_ := set $values.serviceAccount "name" (dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet) -}}
+  {{- /* Use the running brokers' ServiceAccount: it is sure to exist, and may have the image's pull secret. */ -}}
+  {{- $liveAccount := dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet -}}
+  {{- $_ := set $values.serviceAccount "name" $liveAccount -}}
 
   {{- /*
   Erlang needs seconds of CPU, which a tiny request doesn't get on a busy node. Ask for 100m, unless

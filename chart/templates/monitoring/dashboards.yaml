@@ -6,9 +6,9 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge
-        (pick $.Values.monitoring.dashboards "labels" "annotations")
-        (dict "root" $ "component" $about "suffix" "dashboard")) | nindent 2 }}
+  {{- $scope := dict "root" $ "component" $about "suffix" "dashboard" }}
+  {{- $metadata := merge (pick $.Values.monitoring.dashboards "labels" "annotations") $scope }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 data:
   rabbitmq-workers-{{ $about }}.json: |
     {{- $.Subcharts.runtime.Files.Get (printf "dashboards/%s.json" $about) | trim | nindent 4 }}

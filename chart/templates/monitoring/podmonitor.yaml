@@ -4,7 +4,8 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (pick . "labels" "annotations") (dict "root" $ "component" "workers")) | nindent 2 }}
+  {{- $metadata := merge (pick . "labels" "annotations") (dict "root" $ "component" "workers") }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   selector:
     matchLabels:

@@ -1,9 +1,16 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $rule := .Values.monitoring.prometheusRule -}}
 {{- if $rule.enabled -}}
-{{- $broker := $rule.selectors.broker | default (printf "namespace=%q,service=%q" .Release.Namespace .facts.broker) -}}
-{{- $workers := $rule.selectors.workers | default (printf "job=\"%s/%s-workers\"" .Release.Namespace .facts.fullname) -}}
-{{- $reconciler := $rule.selectors.reconciler | default (printf "namespace=%q,service=\"%s-reconciler\"" .Release.Namespace .facts.fullname) -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $fullname := .facts.fullname -}}
+{{- $monitor := .Values.monitoring.serviceMonitor -}}
+
+{{- /* The label matchers that select this release's metrics. */ -}}
+{{- $selectors := $rule.selectors -}}
+{{- $broker := or $selectors.broker (printf `namespace=%q,service=%q` $namespace .facts.broker) -}}
+{{- $workers := or $selectors.workers (printf `job="%s/%s-workers"` $namespace $fullname) -}}
+{{- $reconciler := or $selectors.reconciler (printf `namespace=%q,service="%s-reconciler"` $namespace $fullname) -}}
+
 {{- /* Detect missing workers, except Jobs and those that can scale to zero. */ -}}
 {{- $absent := list -}}
 {{- range .facts.frameworkWorkers -}}
@@ -11,6 +18,7 @@
     {{- $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) -}}
   {{- end -}}
 {{- end -}}
+
 {{- $delayedRetry := list -}}
 {{- range $name, $queue := .facts.queues -}}
   {{- $default := has $name $.facts.delayedRetryQueues | ternary "all" "disabled" -}}
@@ -18,19 +26,23 @@
     {{- $delayedRetry = append $delayedRetry (regexQuoteMeta $name) -}}
   {{- end -}}
 {{- end -}}
+
 {{- $cronJobs := list -}}
-{{- range $name, $_ := .Values.schedules -}}
-  {{- $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) -}}
+{{- range $key, $_ := .Values.schedules -}}
+  {{- $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (dict "root" $ "key" $key)) -}}
 {{- end -}}
+
 {{- /*
 Only the owner of an external broker can scrape it. So on a shared broker, the queue alerts use the
 counts that the reconciler exports.
 */ -}}
-{{- $isReconcilerScraped := and .facts.hasReconciler (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler) -}}
-{{- $hasQueueMetrics := and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled -}}
+{{- $isReconcilerScraped := and .facts.hasReconciler (or $monitor.enabled $selectors.reconciler) -}}
+{{- $hasQueueMetrics := and .Values.broker.enabled $monitor.detailed.enabled -}}
+
 {{- /* Alertmanager routes by labels, and merges alerts whose labels are equal. */ -}}
-{{- $labels := merge (dict) $rule.alertLabels (dict "namespace" .Release.Namespace "release" .Release.Name) -}}
+{{- $labels := merge (dict) $rule.alertLabels (dict "namespace" $namespace "release" .Release.Name) -}}
 {{- $firing := printf `alertstate="firing",namespace=%q,release=%q` $labels.namespace $labels.release -}}
+
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := .facts.replicas -}}
 {{- $placeholders := dict
@@ -39,13 +51,14 @@ counts that the reconciler exports.
       "queues" (.facts.isShared | ternary $reconciler $broker)
       "workers" $workers
       "reconciler" $reconciler
-      "cronJobs" (printf "namespace=%q,cronjob=~%q" .Release.Namespace (join "|" $cronJobs))
+      "cronJobs" (printf "namespace=%q,cronjob=~%q" $namespace (join "|" $cronJobs))
       "firing" $firing
       "outage" (printf `ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",severity="critical",%s}` $firing)
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
       "delayedRetryQueues" (join "|" $delayedRetry | quote)
       "absentWorkers" (join " or " $absent) -}}
+
 {{- /*
 Which alerts apply to this release, by the `to` field of each alert. `queues` means that per-queue
 metrics are scraped, and `deliveries` that they include acknowledgements.
@@ -53,15 +66,17 @@ metrics are scraped, and `deliveries` that they include acknowledgements.
 {{- $subjects := dict
       "broker" .Values.broker.enabled
       "queues" (.facts.isShared | ternary $isReconcilerScraped $hasQueueMetrics)
-      "deliveries" (and $hasQueueMetrics (has "queue_delivery_metrics" .Values.monitoring.serviceMonitor.detailed.families))
+      "deliveries" (and $hasQueueMetrics (has "queue_delivery_metrics" $monitor.detailed.families))
       "reconciler" $isReconcilerScraped
       "workers" .facts.frameworkWorkers
       "schedules" $cronJobs
       "constant workers" $absent -}}
+
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (pick $rule "labels" "annotations") (dict "root" $ "component" "alerts")) | nindent 2 }}
+  {{- $metadata := merge (pick $rule "labels" "annotations") (dict "root" $ "component" "alerts") }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   groups:
     {{- range $about := list "broker" "workers" }}
@@ -69,7 +84,8 @@ spec:
     {{- range $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" $about) | fromYamlArray }}
       {{- if and (eq .alert "RabbitMQCertificateExpires") (eq $.Values.broker.tls.source "certManager") }}
         {{- /* Stay quiet until cert-manager has used half of its time for the renewal. */}}
-        {{- $renewalDays := divf (include "rabbitmq-workers.seconds" $.Values.broker.tls.certManager.renewBefore) 86400 }}
+        {{- $renewBefore := $.Values.broker.tls.certManager.renewBefore }}
+        {{- $renewalDays := divf (include "rabbitmq-workers.seconds" $renewBefore) 86400 }}
         {{- $_ := set . "threshold" (divf $renewalDays 2 | minf .threshold) }}
       {{- end }}
       {{- $alert := mergeOverwrite . (get $rule.alerts .alert | default dict) }}
@@ -77,11 +93,13 @@ spec:
         {{- $alerts = append $alerts $alert }}
       {{- end }}
     {{- end }}
+
     {{- if $alerts }}
     - name: {{ $.facts.fullname }}-{{ $about }}
       rules:
         {{- range $alert := $alerts }}
-        {{- range $placeholder, $replacement := set $placeholders "threshold" (include "rabbitmq-workers.text" .threshold) }}
+        {{- $_ := set $placeholders "threshold" (include "rabbitmq-workers.text" .threshold) }}
+        {{- range $placeholder, $replacement := $placeholders }}
           {{- range $part, $text := pick $alert "expr" "summary" "description" }}
             {{- $_ := set $alert $part (trim $text | replace (print "$" $placeholder) $replacement) }}
           {{- end }}

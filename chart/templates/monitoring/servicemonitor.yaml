@@ -28,19 +28,35 @@ spec:
             key: {{ quote . }}
         {{- end }}
       {{- end }}
-      {{- /* Both endpoints share a Service, pod and port. Without a distinct label, metrics such as `up` would
-             collide. */}}
       {{- $isDetailed := eq $path "/metrics/detailed" }}
-      {{- $endpointLabel := $isDetailed | ternary (list (dict "targetLabel" "endpoint" "replacement" "detailed")) list }}
-      {{- with concat $endpointLabel $monitor.relabelings }}
+      {{- if or $isDetailed $monitor.relabelings }}
       relabelings:
+        {{- if $isDetailed }}
+        {{- /*
+        Both endpoints share a Service, pod and port. Without a distinct label, metrics such as `up`
+        would collide.
+        */}}
+        - replacement: detailed
+          targetLabel: endpoint
+        {{- end }}
+        {{- with $monitor.relabelings }}
         {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- end }}
-      {{- /* Both report rabbitmq_identity_info. RabbitMQ's own dashboards join on it, and fail on a duplicate. */}}
-      {{- $keepDetailed := dict "action" "keep" "sourceLabels" (list "__name__") "regex" "rabbitmq_(detailed|cluster)_.+" }}
-      {{- with concat ($isDetailed | ternary (list $keepDetailed) list) $monitor.metricRelabelings }}
+      {{- if or $isDetailed $monitor.metricRelabelings }}
       metricRelabelings:
+        {{- if $isDetailed }}
+        {{- /*
+        Both endpoints report rabbitmq_identity_info. RabbitMQ's own dashboards join on that metric,
+        and fail on a duplicate.
+        */}}
+        - action: keep
+          regex: rabbitmq_(detailed|cluster)_.+
+          sourceLabels: [__name__]
+        {{- end }}
+        {{- with $monitor.metricRelabelings }}
         {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- end }}
       {{- if $isDetailed }}
       params:
@@ -53,6 +69,7 @@ spec:
       {{- end }}
     {{- end }}
 {{- end }}
+
 {{- if and .facts.hasReconciler $monitor.enabled }}
 {{- $scope := dict "root" . "component" "reconciler" }}
 ---

@@ -29,9 +29,7 @@ spec:
         - port: 25672 # Erlang distribution
     {{- range $purpose, $peers := $policy.from }}
     {{- $ports := include "rabbitmq-workers.networkPolicy.ports" (dict "root" $ "for" $purpose) }}
-    {{- /*
-    Skip a rule without peers or ports: an empty list would allow every peer, or every port.
-    */}}
+    {{- /* Skip a rule without peers or ports: an empty list would allow every peer, or every port. */}}
     {{- if and $peers $ports }}
     - from:
         {{- toYaml $peers | nindent 8 }}
@@ -51,6 +49,7 @@ spec:
     {{- end }}
 {{- end }}
 
+{{/* The ports on which the brokers reach each other. */}}
 {{- define "rabbitmq-workers.networkPolicy.clusterPorts" -}}
 - port: 4369 # epmd
 - port: 25672 # Erlang distribution

@@ -6,7 +6,8 @@ Parts of the pods that run charts/runtime/admin: the reconciler, the guard, awai
 {{/* The admin container's image and imagePullPolicy. Usage: root */}}
 {{- define "rabbitmq-workers.admin.image" -}}
 {{- $image := .Values.reconciler.image -}}
-image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" (include "rabbitmq-workers.pythonTag" .)) | quote }}
+{{- $defaultTag := include "rabbitmq-workers.pythonTag" . -}}
+image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" $defaultTag) | quote }}
 imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
@@ -62,9 +63,10 @@ MANAGEMENT_URL: {{ quote . }}
 MANAGEMENT_SERVER_NAME: {{ quote . }}
 {{- end }}
 {{- else -}}
-MANAGEMENT_URL: {{ printf "%s://%s:%v%s" $facts.management.scheme .host $facts.management.number $facts.management.path | quote }}
+{{- $api := $facts.management -}}
+MANAGEMENT_URL: {{ printf "%s://%s:%v%s" $api.scheme .host $api.number $api.path | quote }}
 DEFAULT_ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
-{{- if eq $facts.management.scheme "https" }}
+{{- if eq $api.scheme "https" }}
 MANAGEMENT_SERVER_NAME: {{ $facts.tls.serverName | default $facts.broker | quote }}
 {{- end }}
 {{- end }}

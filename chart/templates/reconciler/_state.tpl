@@ -15,25 +15,30 @@ Usage: root
   {{- range without (include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray) "bindings" -}}
     {{- $_ := set $entry . (get $queue .) -}}
   {{- end -}}
-  {{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
+
   {{- /*
   `described` tells the reconciler that the queue's entry has settings to apply. With `adopt: false`,
   `type` is not such a setting: it only states what type the existing queue has.
   */ -}}
+  {{- $own := get $.Values.queues $name | default dict -}}
+  {{- $settings := include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray -}}
   {{- if not (dig "adopt" true $queue) -}}
-    {{- $own = without $own "type" -}}
+    {{- $settings = without $settings "type" -}}
   {{- end -}}
-  {{- if without $own "adopt" "vhost" "bindings" -}}
+  {{- if without $settings "adopt" "vhost" "bindings" -}}
     {{- $_ := set $entry "described" true -}}
   {{- end -}}
+
   {{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) -}}
     {{- $_ := set $entry "consumedByOwnImage" true -}}
   {{- end -}}
+
   {{- /* "failed" delays no nack: a consumer outside the release may be our worker, which nacks to drain. */ -}}
   {{- $retryType := has $name $.facts.ownImageQueues | ternary "all" "failed" -}}
   {{- if has $name $.facts.delayedRetryQueues -}}
     {{- $_ := set $entry "delayedRetry" $retryType -}}
   {{- end -}}
+
   {{- with $queue.maxLengthBytes -}}
     {{- $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) -}}
   {{- end -}}
@@ -52,6 +57,7 @@ Usage: root
 {{- range .facts.bindings -}}
   {{- $bindings = append $bindings (omit . "path") -}}
 {{- end -}}
+
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies -}}
   {{- $policies = append $policies (set (deepCopy $policy) "name" $name) -}}
@@ -82,6 +88,7 @@ Usage: root
   {{- end -}}
   {{- $users = append $users (merge $entry .login) -}}
 {{- end -}}
+
 {
   "version": {{ .facts.isShared | ternary "" .facts.version | toJson }},
   "policyPriority": {{ .facts.isShared | ternary (int .Values.externalBroker.management.policyPriority) 0 }},
@@ -99,7 +106,8 @@ Usage: root
 {{/* A JSON array with one object per line, which is small and shows well in a diff. Usage: LIST */}}
 {{- define "rabbitmq-workers.state.lines" -}}
 [
-{{- range $i, $object := . }}{{ if $i }},{{ end }}
+{{- range $i, $object := . }}
+    {{- if $i }},{{ end }}
     {{ toJson $object }}
 {{- end }}
   ]
@@ -112,10 +120,12 @@ Usage: root
   {{- range $ordinal := until ($broker.enabled | ternary .facts.replicas 0) -}}
     {{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
   {{- end -}}
+
   {{- $closedPorts := list -}}
   {{- if and $broker.tls.enabled (not $broker.tls.plainListeners) -}}
     {{- $closedPorts = list 5672 15672 15692 -}}
   {{- end -}}
+
   {{- $consumedQueues := list -}}
   {{- range $worker := .facts.workers -}}
     {{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
@@ -124,6 +134,7 @@ Usage: root
       {{- end -}}
     {{- end -}}
   {{- end -}}
+
   {{- $classicQueues := list -}}
   {{- range $name := keys .facts.queues .Values.queues | uniq | sortAlpha -}}
     {{- $type := dig $name "type" $.Values.queueDefaults.type $.Values.queues -}}
@@ -131,12 +142,14 @@ Usage: root
       {{- $classicQueues = append $classicQueues $name -}}
     {{- end -}}
   {{- end -}}
+
   {{- $warnings := list -}}
   {{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
     {{- if hasPrefix "WARNING: " . -}}
       {{- $warnings = append $warnings (trimPrefix "WARNING: " .) -}}
     {{- end -}}
   {{- end -}}
+
   {{- $release := dict
         "namespace" .Release.Namespace
         "broker" .facts.broker
@@ -153,6 +166,7 @@ Usage: root
   {{- with $classicQueues -}}
     {{- $_ := set $release "classic_queues" . -}}
   {{- end -}}
+
   {{- if .facts.isShared -}}
     {{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
     {{- $_ := set $release "queues" (keys .facts.queues | sortAlpha) -}}
@@ -161,7 +175,8 @@ Usage: root
     {{- $_ := set $release "version" .facts.version -}}
     {{- $_ := set $release "plugins" $broker.plugins -}}
     {{- $_ := set $release "closed_ports" $closedPorts -}}
-    {{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
+    {{- $isGenerated := and $broker.tls.enabled (eq $broker.tls.source "generated") -}}
+    {{- $_ := set $release "has_generated_certificate" $isGenerated -}}
   {{- end -}}
   {{- toPrettyJson $release -}}
 {{- end -}}

@@ -9,12 +9,13 @@ tools connect as an Erlang node, so the sidecar has the brokers' image, settings
   image: {{ include "rabbitmq-workers.broker.image" .root | quote }}
   imagePullPolicy: {{ .root.Values.broker.image.pullPolicy }}
   command: [bash, /code/admin/brokers/tools.sh]
+  {{- $firstBroker := include "rabbitmq-workers.broker.host" (dict "root" .root "ordinal" 0) }}
   {{- $env := dict
         "ERL_MAX_PORTS" "1024"
         "HOME" "/run/tools"
         "POD_IPS" (dict "fieldRef" (dict "fieldPath" "status.podIPs"))
         "RABBITMQ_CONF_ENV_FILE" "/etc/rabbitmq/conf.d/environment.sh"
-        "RABBITMQ_NODENAME" (printf "rabbit@%s" (include "rabbitmq-workers.broker.host" (dict "root" .root "ordinal" 0)))
+        "RABBITMQ_NODENAME" (printf "rabbit@%s" $firstBroker)
         "RABBITMQ_USE_LONGNAME" "true" }}
   {{- include "rabbitmq-workers.env" (list $env) | nindent 2 }}
   {{- include "rabbitmq-workers.resourcesAndSecurity" .componentValues | nindent 2 }}
@@ -56,6 +57,7 @@ Usage: root
 {{- end }}
 {{- end -}}
 
+{{/* Prints "true" if the tools need the brokers' certificate to connect. Usage: root */}}
 {{- define "rabbitmq-workers.tools.needsCertificate" -}}
   {{- if and .Values.broker.tls.enabled .Values.broker.tls.interNode }}true{{ end -}}
 {{- end -}}

@@ -4,18 +4,22 @@
 {{- $values := merge (dict "terminationGracePeriodSeconds" 30) .facts.admin -}}
 {{- $scope := dict "root" . "component" "reconciler" "componentValues" $values -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
+
 {{- /*
 Under Helm, this pod gets ready even if the broker doesn't match the values: the await hook reports
 what the broker refused, and `--wait` starts that hook only once this pod is ready. Argo CD skips
 the hook and sees only this pod's health, so there the pod is ready only once the broker matches.
 */ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
+
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- if $hasTools -}}
-  {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
-  {{- $_ := set $values "podAnnotations" $annotations -}}
+  {{- $defaultContainer := dict "kubectl.kubernetes.io/default-container" "reconciler" -}}
+  {{- $_ := set $values "podAnnotations" (merge $defaultContainer .facts.admin.podAnnotations) -}}
 {{- end -}}
+
 {{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
+
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
 kind: Deployment
@@ -75,7 +79,8 @@ spec:
         {{- include "rabbitmq-workers.tools.container" $scope | nindent 8 }}
         {{- end }}
       volumes:
-        {{- include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" .facts.adminCode) | nindent 8 }}
+        {{- $code := dict "root" . "configMaps" .facts.adminCode }}
+        {{- include "rabbitmq-workers.admin.codeVolume" $code | nindent 8 }}
         # The desired state, and every Secret that it refers to.
         - name: secrets
           projected:
@@ -87,8 +92,9 @@ spec:
               {{- else }}
               {{- include "rabbitmq-workers.admin.cookieSource" . | trim | nindent 14 }}
               {{- include "rabbitmq-workers.admin.caSource" . | trim | nindent 14 }}
-              {{- range $role, $user := .facts.users }}
-              {{- include "rabbitmq-workers.admin.loginSource" (dict "root" $ "role" $role) | trim | nindent 14 }}
+              {{- range $role, $_ := .facts.users }}
+              {{- $user := dict "root" $ "role" $role }}
+              {{- include "rabbitmq-workers.admin.loginSource" $user | trim | nindent 14 }}
               {{- end }}
               {{- with .Values.broker.definitions }}
               {{- if .existingSecret }}

@@ -5,5 +5,6 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
 type: Opaque
-{{ dict "desired.json" .facts.state.desired "release.json" .facts.state.release | include "rabbitmq-workers.stringData" }}
+{{- $files := dict "desired.json" .facts.state.desired "release.json" .facts.state.release }}
+{{ include "rabbitmq-workers.stringData" $files }}
 {{- end }}

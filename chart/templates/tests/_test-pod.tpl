@@ -5,26 +5,31 @@ Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.test.spec" -}}
 {{- $env := include "rabbitmq-workers.test.variables" . | fromYaml -}}
+
 {{- /*
 Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
 the workers run. Its runtime class is only for the worker's own pods.
 */ -}}
-{{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity" "runtimeClassName" "extraPodSpec") -}}
+{{- $inherited := omit .componentValues "topologySpreadConstraints" "affinity" "runtimeClassName" "extraPodSpec" -}}
+{{- $values := merge (dict "terminationGracePeriodSeconds" 10) $inherited -}}
 {{- $_ := set $values "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" .componentValues | fromJson) -}}
 {{- $_ := set $values "affinity" (omit (.componentValues.affinity | default dict) "podAntiAffinity") -}}
 {{- $_ := set $values "resources" (include "rabbitmq-workers.test.resources" .componentValues.resources | fromYaml) -}}
 {{- $scope := merge (dict "env" $env "componentValues" $values) (omit . "componentValues") -}}
+
 {{ include "rabbitmq-workers.podSpec" $scope }}
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
 initContainers:
   {{- /* Drop `volumeDevices`, because the claims behind them are replaced below. */}}
-  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .componentValues.extraInitContainers) | fromYamlArray }}
+  {{- $initContainers := dict "root" .root "value" .componentValues.extraInitContainers }}
+  {{- range include "rabbitmq-workers.rendered" $initContainers | fromYamlArray }}
   - {{ omit . "volumeDevices" | toYaml | indent 4 | trim }}
   {{- end }}
   {{- /* Run extraContainers as native sidecars, so that they don't keep the pod from ending. */}}
-  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .componentValues.extraContainers) | fromYamlArray }}
+  {{- $sidecars := dict "root" .root "value" .componentValues.extraContainers }}
+  {{- range include "rabbitmq-workers.rendered" $sidecars | fromYamlArray }}
   - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
     restartPolicy: Always
   {{- end }}
@@ -89,7 +94,8 @@ Usage: the worker's RESOURCES
 {{- range $kind, $quantities := . }}
 {{- $kept := pick $quantities "cpu" "memory" "ephemeral-storage" }}
 {{- range $name, $cap := get $caps $kind | default dict }}
-  {{- if gt (include "rabbitmq-workers.amount" (get $kept $name) | float64) (include "rabbitmq-workers.amount" $cap | float64) }}
+  {{- $amount := include "rabbitmq-workers.amount" (get $kept $name) | float64 }}
+  {{- if gt $amount (include "rabbitmq-workers.amount" $cap | float64) }}
     {{- $_ := set $kept $name $cap }}
   {{- end }}
 {{- end }}

@@ -1,8 +1,12 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.hasReconciler -}}
 {{- $spec := include "rabbitmq-workers.doctor.spec" . -}}
-{{- $metadata := include "rabbitmq-workers.podMetadata" (dict "root" . "component" "doctor" "componentValues" .facts.admin) -}}
-{{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
+{{- $scope := dict "root" . "component" "doctor" "componentValues" .facts.admin -}}
+{{- $metadata := include "rabbitmq-workers.podMetadata" $scope -}}
+{{- $hook := dict
+      "helm.sh/hook" "test"
+      "helm.sh/hook-weight" "-1"
+      "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -16,7 +20,7 @@ spec:
   {{- $spec | nindent 2 }}
 {{- end }}
 
-{{/* Usage: root */}}
+{{/* The spec of the `helm test` pod that runs `doctor`. Usage: root */}}
 {{- define "rabbitmq-workers.doctor.spec" -}}
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}

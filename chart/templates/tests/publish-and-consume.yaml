@@ -3,6 +3,7 @@
 {{- $worker := first .facts.frameworkWorkers -}}
 {{- $values := $worker.componentValues -}}
 {{- $spec := include "rabbitmq-workers.test.spec" $worker -}}
+{{- $inputs := print $spec $values.podLabels $values.podAnnotations -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 {{- $vault := include "rabbitmq-workers.vault.withoutSidecar" $worker | fromYaml -}}
 apiVersion: v1
@@ -15,7 +16,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict
         "root" .
         "component" "test"
-        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" (print $spec $values.podLabels $values.podAnnotations)))
+        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" $inputs))
         "labels" $values.podLabels
         "annotations" (merge $hook $vault $values.podAnnotations)) | nindent 2 }}
 spec:

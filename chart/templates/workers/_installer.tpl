@@ -31,9 +31,10 @@ Usage: SCOPE
   If the worker's env sets PATH or PYTHONPATH to a non-empty string, put it before the chart's
   value. Anything else that it sets for these three variables replaces the chart's value.
   */ -}}
-  {{- range $name, $own := pick .componentValues.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
-    {{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
-      {{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
+  {{- range $name, $value := pick .componentValues.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
+    {{- $isSearchPath := and (hasSuffix "PATH" $name) (kindIs "string" $value) $value -}}
+    {{- if and $isSearchPath (hasKey $env $name) -}}
+      {{- $_ := set $env $name (printf "%s:%s" $value (get $env $name)) -}}
     {{- else -}}
       {{- $_ := unset $env $name -}}
     {{- end -}}
@@ -63,6 +64,7 @@ Usage: SCOPE
   {{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
   {{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
 {{- end -}}
+
 - name: install
   terminationMessagePolicy: FallbackToLogsOnError
   {{- include "rabbitmq-workers.worker.container" (merge (dict "installCommand" $command "env" $env) .) | nindent 2 }}

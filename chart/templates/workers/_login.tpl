@@ -23,14 +23,17 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
     {{- /* Fall back to `worker` for an unknown user, so that checks.login can report it. */ -}}
     {{- $user := get $facts.users .user | default $facts.users.worker -}}
     {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
-    {{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port (include "rabbitmq-workers.vhostPath" .vhost) -}}
+    {{- $path := include "rabbitmq-workers.vhostPath" .vhost -}}
+    {{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port $path -}}
+
     {{- if .hasFramework -}}
       {{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
       {{- $_ := set $connection "credentials" $user.login -}}
     {{- else if $user.existingSecret -}}
       {{- $_ := set $connection "urlFrom" (dict "secret" $user.existingSecret "key" "connection_string") -}}
     {{- else -}}
-      {{- $_ := set $connection "url" (printf "%s:%s@%s" $start (include "rabbitmq-workers.percentEncoded" $user.password) $address) -}}
+      {{- $password := include "rabbitmq-workers.percentEncoded" $user.password -}}
+      {{- $_ := set $connection "url" (printf "%s:%s@%s" $start $password $address) -}}
     {{- end -}}
 
   {{- else if $external.url -}}
@@ -40,7 +43,10 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
     {{- end -}}
     {{- $_ := set $connection "url" $url -}}
     {{- with $external.existingSecret -}}
-      {{- $_ := set $connection "credentials" (dict "secret" . "usernameKey" $external.secretKeys.username "passwordKey" $external.secretKeys.password) -}}
+      {{- $_ := set $connection "credentials" (dict
+            "secret" .
+            "usernameKey" $external.secretKeys.username
+            "passwordKey" $external.secretKeys.password) -}}
     {{- end -}}
 
   {{- else if $external.existingSecret -}}
@@ -68,6 +74,7 @@ Prints the workers' TLS settings as YAML. Both fields are empty if the system's 
   {{- $serverName = .facts.tls.serverName -}}
 {{- end -}}
 {{- $hasCa := and $caSecret $keys.ca -}}
+
 env:
   {{- if $hasCa }}
   MQ_TLS_CA: /run/secrets/broker-tls/ca.crt
@@ -102,10 +109,14 @@ Usage: dict "worker" SCOPE "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.needsVolume" -}}
   {{- $values := .worker.componentValues -}}
-  {{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
-  {{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
+  {{- $paths := pick $values.env
+        "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
+  {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) -}}
+
+  {{- range $mount := fromYamlArray $mounts -}}
     {{- range $path := $paths -}}
-      {{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
+      {{- $isInMount := hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path) -}}
+      {{- if and (eq $mount.name $.name) $isInMount }}true{{ end -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
@@ -127,6 +138,7 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- if hasPrefix "amqps:" . -}}
       {{- $defaultPort = "5671" -}}
     {{- end -}}
+
     {{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
     {{- range $hosts -}}
       {{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}

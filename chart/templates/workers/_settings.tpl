@@ -91,6 +91,7 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- if dig .name "adopt" true $root.Values.queues -}}
       {{- $_ := set $entry "MQ_INSPECT_QUEUE" false -}}
     {{- end -}}
+
     {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
     {{- with $target.exchange -}}
       {{- $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . -}}
@@ -98,9 +99,12 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- with $target.routingKey -}}
       {{- $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . -}}
     {{- end -}}
-    {{- if eq (dig .name "arguments" "x-single-active-consumer" false $root.facts.queues | toJson) "true" -}}
+
+    {{- $singleActive := dig .name "arguments" "x-single-active-consumer" false $root.facts.queues -}}
+    {{- if eq (toJson $singleActive) "true" -}}
       {{- $_ := set $entry "MQ_SINGLE_ACTIVE_CONSUMER" true -}}
     {{- end -}}
+
     {{- /*
     The only consumed queue that `.facts.queues` lacks is a dead-letter queue, NAME.dead. Retry its
     messages forever, because they have nowhere else to go.
@@ -109,6 +113,7 @@ Usage: dict "worker" SCOPE "name" NAME
       {{- $_ := set $entry "MQ_RETRIES" -1 -}}
     {{- end -}}
   {{- end -}}
+
   {{- /*
   A variable in the worker's `env` wins over what the chart derived above. Users need that when they
   have replaced the queue's policy with their own.
@@ -117,7 +122,7 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- $_ := unset $entry $variable -}}
   {{- end -}}
 
-  {{- $queue := get .worker.root.Values.queues .name | default dict -}}
+  {{- $queue := get $root.Values.queues .name | default dict -}}
   {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
     {{- if hasKey $queue $key -}}
       {{- $_ := set $entry (include "rabbitmq-workers.worker.variable" $key) (get $queue $key) -}}

@@ -86,7 +86,9 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.worker.requestMemory" -}}
   {{- $resources := .componentValues.resources -}}
   {{- $ownRequests := (.own.resources).requests | default dict -}}
-  {{- if and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) (not (hasKey $ownRequests "memory")) -}}
+  {{- $lacksRequest := and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) -}}
+
+  {{- if and $lacksRequest (not (hasKey $ownRequests "memory")) -}}
     {{- $limit := dig "limits" "memory" "256Mi" $resources -}}
     {{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
   {{- end -}}

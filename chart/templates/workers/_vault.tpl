@@ -8,18 +8,18 @@ The extra annotations of a pod that has to finish, as YAML. Vault's sidecar woul
 Usage: a worker's SCOPE
 */}}
 {{- define "rabbitmq-workers.vault.withoutSidecar" -}}
-  {{- if include "rabbitmq-workers.vault.isUsed" . -}}
-    vault.hashicorp.com/agent-pre-populate-only: "true"
-  {{- end -}}
+{{- if include "rabbitmq-workers.vault.isUsed" . -}}
+vault.hashicorp.com/agent-pre-populate-only: "true"
+{{- end -}}
 {{- end -}}
 
 {{/* The extra annotations of a schedule's pod, as YAML. Usage: the consumer's SCOPE */}}
 {{- define "rabbitmq-workers.vault.scheduleAnnotations" -}}
-  {{- if include "rabbitmq-workers.vault.isNeededToConnect" . -}}
-    {{ include "rabbitmq-workers.vault.withoutSidecar" . }}
-  {{- else if include "rabbitmq-workers.vault.isUsed" . -}}
-    vault.hashicorp.com/agent-inject: "false"
-  {{- end -}}
+{{- if include "rabbitmq-workers.vault.isNeededToConnect" . -}}
+{{ include "rabbitmq-workers.vault.withoutSidecar" . }}
+{{- else if include "rabbitmq-workers.vault.isUsed" . -}}
+vault.hashicorp.com/agent-inject: "false"
+{{- end -}}
 {{- end -}}
 
 {{/* Prints "true" if a worker has the injector's annotation. Usage: SCOPE */}}

@@ -3,7 +3,8 @@
 {{- $scope := merge (dict "configMap" (include "rabbitmq-workers.componentName" .)) . -}}
 {{- if .hasFramework -}}
   {{- /* Kubernetes expands $(NAME) in `env`, and reads $$ as a dollar sign. */ -}}
-  {{- $_ := set $scope "codeSettings" (include "rabbitmq-workers.worker.codeSettings" . | replace "$" "$$" | fromYaml) -}}
+  {{- $settings := include "rabbitmq-workers.worker.codeSettings" . | replace "$" "$$" | fromYaml -}}
+  {{- $_ := set $scope "codeSettings" $settings -}}
 {{- end -}}
 
 {{- /* Remove the password before hashing the URL, so that a new password restarts no pod. */ -}}
@@ -14,8 +15,10 @@
 {{- end -}}
 
 {{- $annotations := and .isJob (include "rabbitmq-workers.vault.withoutSidecar" . | fromYaml) -}}
+
 metadata:
-  {{- include "rabbitmq-workers.podMetadata" (merge (dict "checksums" $checksums "annotations" $annotations) .) | nindent 2 }}
+  {{- $podMetadata := merge (dict "checksums" $checksums "annotations" $annotations) . }}
+  {{- include "rabbitmq-workers.podMetadata" $podMetadata | nindent 2 }}
 spec:
   {{- include "rabbitmq-workers.podSpec" . | nindent 2 }}
   {{- if .isJob }}
@@ -122,12 +125,19 @@ envFrom:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
+
 {{- $tls := .hasFramework | ternary .root.facts.clientTls.env dict }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
 {{- if or .hasFramework .componentValues.env $url }}
 {{ include "rabbitmq-workers.env" (list .codeSettings $tls .componentValues.env $url $paths .env) }}
 {{- end }}
-{{ include "rabbitmq-workers.resourcesAndSecurity" .componentValues }}
+
+{{- with .componentValues.resources }}
+resources:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+securityContext:
+  {{- toYaml .componentValues.securityContext | nindent 2 }}
 volumeMounts:
   {{- if .hasFramework }}
   - name: login

@@ -4,7 +4,8 @@
   component           its name and component label
   path                its values path, for error messages
   role                producer or consumer
-  own, values         the values that it sets itself, and the same merged over workerDefaults
+  own                 the values that it sets itself
+  componentValues     those values, merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
   user, connection    its key in `.facts.users`; how it reaches the broker, see _login.tpl
   usesOwnBroker       whether the chart connects it to the release's broker
@@ -27,7 +28,8 @@
   In a git checkout, the default image is a placeholder without a registry: only publishing the
   chart fills that in. Workers with the placeholder start from the Python image.
   */ -}}
-  {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
+  {{- $hasOnlyRepository := not (or $image.registry $image.tag $image.digest) -}}
+  {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") $hasOnlyRepository -}}
   {{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") -}}
   {{- if not $hasImage -}}
     {{- $image = .root.Values.reconciler.image -}}
@@ -42,6 +44,7 @@
       {{- $_ := set $ "metricsPort" (int .containerPort) -}}
     {{- end -}}
   {{- end -}}
+
   {{- $_ := merge . (dict
         "ports" $ports
         "hasFramework" $hasFramework
@@ -101,8 +104,12 @@ Usage: root
       {{- $image = .image -}}
     {{- end -}}
   {{- end -}}
+
   {{- with $image -}}
-    workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one
+    {{- cat
+          (printf "workerDefaults.image.registry is empty, so nodes cannot pull %s: set that value," .)
+          "or load the image onto every node and set workerDefaults.image.pullPolicy to Never,"
+          "or remove workerDefaults.image to run without one" -}}
   {{- end -}}
 {{- end -}}
 
@@ -115,8 +122,8 @@ Usage: root
   {{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}
 
-{{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: list $ KEY */}}
+{{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: dict "root" $ "key" KEY */}}
 {{- define "rabbitmq-workers.schedule.name" -}}
-  {{- $name := last . | lower | replace "_" "-" | trimAll "-" -}}
-  {{- include "rabbitmq-workers.fittedName" (dict "root" (first .) "name" $name "length" 52) -}}
+  {{- $name := lower .key | replace "_" "-" | trimAll "-" -}}
+  {{- include "rabbitmq-workers.fittedName" (dict "root" .root "name" $name "length" 52) -}}
 {{- end -}}

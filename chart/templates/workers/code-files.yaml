@@ -3,6 +3,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "worker-code" "name" .facts.codeConfigMap) | nindent 2 }}
+  {{- $metadata := dict "root" . "component" "worker-code" "name" .facts.codeConfigMap }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 {{ include "rabbitmq-workers.codeFiles.data" .facts.codeFiles }}
 {{- end }}

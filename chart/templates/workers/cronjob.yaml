@@ -4,9 +4,10 @@
 {{- with get $.facts.consumers (.queue | default "") }}
 {{- $worker := first . }}
 {{- $values := include "rabbitmq-workers.schedule.values" $worker | fromYaml }}
-{{- $scope := merge (dict "componentValues" $values "codeFiles" dict "installs" (not $worker.hasImage)) (omit $worker "componentValues" "codeFiles" "installs") }}
+{{- $inherited := omit $worker "componentValues" "codeFiles" "installs" }}
+{{- $scope := merge (dict "componentValues" $values "codeFiles" dict "installs" (not $worker.hasImage)) $inherited }}
 {{- $timeZone := $schedule.timeZone | default "Etc/UTC" }}
-{{- $cronJob := include "rabbitmq-workers.schedule.name" (list $ $name) }}
+{{- $cronJob := include "rabbitmq-workers.schedule.name" (dict "root" $ "key" $name) }}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -26,7 +27,11 @@ spec:
       template:
         metadata:
           {{- $annotations := include "rabbitmq-workers.vault.scheduleAnnotations" $worker | fromYaml }}
-          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "componentValues" $values "annotations" $annotations) | nindent 10 }}
+          {{- include "rabbitmq-workers.podMetadata" (dict
+                "root" $
+                "component" "schedule"
+                "componentValues" $values
+                "annotations" $annotations) | nindent 10 }}
         spec:
           {{- include "rabbitmq-workers.podSpec" $scope | nindent 10 }}
           restartPolicy: OnFailure
@@ -41,7 +46,8 @@ spec:
           containers:
             - name: tick
               {{- $job := fromYaml `JOB_NAME: {fieldRef: {fieldPath: "metadata.labels['job-name']"}}` }}
-              {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "tick" "env" $job) $scope) | nindent 14 }}
+              {{- $container := merge (dict "command" "tick" "env" $job) $scope }}
+              {{- include "rabbitmq-workers.worker.container" $container | nindent 14 }}
               args:
                 - --job=$(JOB_NAME)
                 - {{ print "--schedule=" $schedule.schedule | quote }}

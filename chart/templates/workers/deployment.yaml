@@ -5,12 +5,14 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "labels" .componentValues.labels "annotations" .componentValues.annotations) .) | nindent 2 }}
+  {{- $metadata := merge (dict "labels" .componentValues.labels "annotations" .componentValues.annotations) . }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
   {{- if eq .componentValues.autoscaling.type "none" }}
   replicas: {{ int .componentValues.replicas }}
   {{- end }}
-  {{- range $field, $number := pick .componentValues "minReadySeconds" "progressDeadlineSeconds" "revisionHistoryLimit" }}
+  {{- $rollout := pick .componentValues "minReadySeconds" "progressDeadlineSeconds" "revisionHistoryLimit" }}
+  {{- range $field, $number := $rollout }}
   {{ $field }}: {{ int $number }}
   {{- end }}
   {{- $probes := include "rabbitmq-workers.worker.probes" . | fromYaml }}

@@ -10,7 +10,8 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "labels" .componentValues.labels "annotations" .componentValues.annotations "name" $name) .) | nindent 2 }}
+  {{- $metadata := dict "name" $name "labels" .componentValues.labels "annotations" .componentValues.annotations }}
+  {{- include "rabbitmq-workers.metadata" (merge $metadata .) | nindent 2 }}
 spec:
   completions: {{ int .componentValues.replicas }}
   parallelism: {{ int .componentValues.replicas }}

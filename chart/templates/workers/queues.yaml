@@ -12,6 +12,7 @@
   {{- if not (dig "adopt" true $queue) -}}
     {{- continue -}}
   {{- end -}}
+
   {{- $names := append (dig .vhost list $queuesByVhost) $name -}}
   {{- /* Add NAME.dead only if a worker names it: a queue that a client declared first gets none. */ -}}
   {{- $dead := print $name ".dead" -}}
@@ -20,6 +21,7 @@
   {{- end -}}
   {{- $_ := set $queuesByVhost .vhost $names -}}
 {{- end -}}
+
 # What wait-for-broker waits for: the queues that match its worker's configure permission.
 # No pod has a checksum of this, so a new queue restarts nothing.
 apiVersion: v1

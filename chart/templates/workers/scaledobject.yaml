@@ -36,9 +36,7 @@ spec:
         {{- if $keda.managementUrl }}
         host: {{ $keda.managementUrl | quote }}
         {{- else if $.facts.isShared }}
-        {{- /*
-        If management.url is unset, the TriggerAuthentication gives KEDA the URL from the Secret.
-        */}}
+        {{- /* If management.url is unset, the TriggerAuthentication gives KEDA the URL from the Secret. */}}
         {{- with $.Values.externalBroker.management.url }}
         host: {{ trimSuffix "/" . | trimSuffix "/api" | printf "%s/" | quote }}
         {{- end }}
@@ -46,7 +44,8 @@ spec:
         {{- else }}
         {{- /* Use the full host name, because KEDA runs in another namespace. */}}
         {{- $host := printf "%s.%s.svc.%s" $.facts.broker $.Release.Namespace $.Values.clusterDomain }}
-        host: {{ printf "%s://%s:%v%s/" $.facts.management.scheme $host $.facts.management.number $.facts.management.path | quote }}
+        {{- $api := $.facts.management }}
+        host: {{ printf "%s://%s:%v%s/" $api.scheme $host $api.number $api.path | quote }}
         vhostName: {{ quote $worker.vhost }}
         {{- end }}
         queueName: {{ $queue | quote }}
@@ -54,7 +53,8 @@ spec:
         value: {{ include "rabbitmq-workers.text" $keda.value | quote }}
         activationValue: {{ include "rabbitmq-workers.text" $keda.activationValue | quote }}
       authenticationRef:
-        name: {{ $keda.authentication | default (include "rabbitmq-workers.componentName" (dict "root" $ "component" "scaler")) | quote }}
+        {{- $default := include "rabbitmq-workers.componentName" (dict "root" $ "component" "scaler") }}
+        name: {{ $keda.authentication | default $default | quote }}
     {{- end }}
     {{- with .keda.triggers }}
     {{- toYaml . | nindent 4 }}

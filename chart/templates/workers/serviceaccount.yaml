@@ -5,7 +5,8 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (pick .componentValues.serviceAccount "name" "annotations") .) | nindent 2 }}
+  {{- $metadata := merge (pick .componentValues.serviceAccount "name" "annotations") . }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}
 {{- end }}

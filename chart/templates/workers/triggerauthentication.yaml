@@ -2,17 +2,23 @@
 {{- if .facts.scaler -}}
 {{- $scope := dict "root" . "component" "scaler" -}}
 {{- $login := dig "users" "scaler" "login" dict .facts -}}
-{{- $ca := and .Values.broker.tls.enabled .facts.tls.keys.ca (dict "name" .facts.tls.server "key" .facts.tls.keys.ca) -}}
+{{- $tls := .facts.tls -}}
+{{- $ca := and .Values.broker.tls.enabled $tls.keys.ca (dict "name" $tls.server "key" $tls.keys.ca) -}}
+
 {{- if .facts.isShared -}}
   {{- with .Values.externalBroker -}}
     {{- $keys := .management.secretKeys -}}
-    {{- $login = dict "secret" .management.existingSecret "usernameKey" $keys.username "passwordKey" $keys.password -}}
+    {{- $login = dict
+          "secret" .management.existingSecret
+          "usernameKey" $keys.username
+          "passwordKey" $keys.password -}}
     {{- if not .management.url -}}
       {{- $_ := set $login "urlKey" $keys.url -}}
     {{- end -}}
     {{- $ca = and .tls.existingSecret .tls.secretKeys.ca (dict "name" .tls.existingSecret "key" .tls.secretKeys.ca) -}}
   {{- end -}}
 {{- end -}}
+
 apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
 metadata:
