@@ -21,15 +21,15 @@ the facts that it sets.
 
     {{- include "rabbitmq-workers.facts.workers" . -}}
     {{- include "rabbitmq-workers.facts.workerGroups" . -}}
-    {{- include "rabbitmq-workers.facts.ownImages" . -}}
+    {{- include "rabbitmq-workers.facts.customImages" . -}}
     {{- include "rabbitmq-workers.adaptToOpenShift" . -}}
     {{- include "rabbitmq-workers.facts.resources" . -}}
-    {{- include "rabbitmq-workers.facts.logins" . -}}
+    {{- include "rabbitmq-workers.facts.credentials" . -}}
     {{- include "rabbitmq-workers.facts.externalPorts" . -}}
 
     {{- if .facts.hasReconciler -}}
       {{- include "rabbitmq-workers.facts.topology" . -}}
-      {{- include "rabbitmq-workers.facts.adminPods" . -}}
+      {{- include "rabbitmq-workers.facts.reconcilerPods" . -}}
     {{- end -}}
 
     {{- include "rabbitmq-workers.facts.brokerFiles" . -}}
@@ -83,8 +83,8 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 {{- end -}}
 
 {{/*
-- isShared: whether the broker is external, and the release has a management login to declare its
-  queues there.
+- isShared: whether the broker is external, and the release has management credentials to declare
+  its queues there.
 - hasReconciler: whether the release declares queues at all, on its own broker or a shared one.
 - owner: the name with which the reconciler marks the broker's objects as this release's, see
   admin/topology/marks.py.
@@ -188,7 +188,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 - tls: the names of the Secrets with the `server` and `client` certificates, the `keys` in those
   Secrets, and the `serverName` that clients verify, if any.
 - ca: the CA's {Cert, Key}, if the chart generates the certificates.
-- clientTls: the workers' TLS variables and files, see workers/_login.tpl.
+- clientTls: the workers' TLS variables and files, see workers/_connection.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.tls" -}}
   {{- $broker := .Values.broker -}}
@@ -224,15 +224,15 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
   {{- $all := list
-        (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
-        (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
-  {{- range $name, $own := .Values.workers -}}
+        (dict "root" . "component" "producer" "path" "producer" "role" "producer" "overrides" .Values.producer)
+        (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "overrides" .Values.consumer) -}}
+  {{- range $name, $overrides := .Values.workers -}}
     {{- $all = append $all (dict
           "root" $
           "component" $name
           "path" (printf "workers.%s" $name)
-          "role" $own.role
-          "own" $own) -}}
+          "role" $overrides.role
+          "overrides" $overrides) -}}
   {{- end -}}
 
   {{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
@@ -258,8 +258,8 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 - scrapedWorkers: the workers that have a port named metrics.
 - installer: empty unless a worker installs packages at start-up. `component` names one such worker.
   If a worker must install `workers` itself, `hasArchive` and `checksum` are set too.
-- scaler: whether the chart gives KEDA a login: the chart's monitoring user, or on a shared broker
-  the login of externalBroker.management.
+- scaler: whether the chart gives KEDA credentials: those of the chart's monitoring user, or on a
+  shared broker those of externalBroker.management.
 */}}
 {{- define "rabbitmq-workers.facts.workerGroups" -}}
   {{- $_ := merge .facts (dict
@@ -301,17 +301,17 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
   {{- end -}}
 {{- end -}}
 
-{{/* ownImageQueues: the queues whose consumers all have `framework: none`. */}}
-{{- define "rabbitmq-workers.facts.ownImages" -}}
-  {{- $ownImageQueues := list -}}
+{{/* customImageQueues: the queues whose consumers all have `framework: none`. */}}
+{{- define "rabbitmq-workers.facts.customImages" -}}
+  {{- $customImageQueues := list -}}
   {{- range .facts.workers -}}
     {{- range eq .role "consumer" | ternary .queues list -}}
       {{- if not (hasKey $.facts.consumers .) -}}
-        {{- $ownImageQueues = append $ownImageQueues . -}}
+        {{- $customImageQueues = append $customImageQueues . -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}
-  {{- $_ := set .facts "ownImageQueues" (uniq $ownImageQueues) -}}
+  {{- $_ := set .facts "customImageQueues" (uniq $customImageQueues) -}}
 {{- end -}}
 
 {{/*
@@ -339,7 +339,7 @@ This step also completes the resources in each worker's values.
     {{- include "rabbitmq-workers.fitResources" (dict
           "path" .path
           "resources" .componentValues.resources
-          "own" .own.resources) -}}
+          "overrides" .overrides.resources) -}}
   {{- end -}}
 
   {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
@@ -352,7 +352,7 @@ This step also completes the resources in each worker's values.
 
 This step also sets each worker's `connection`.
 */}}
-{{- define "rabbitmq-workers.facts.logins" -}}
+{{- define "rabbitmq-workers.facts.credentials" -}}
   {{- $broker := .Values.broker -}}
   {{- $auth := dict "secret" .facts.broker "keys" dict -}}
   {{- range $name, $_ := $broker.auth.secretKeys -}}
@@ -401,15 +401,15 @@ This step also sets each worker's `connection`.
 {{- end -}}
 
 {{/*
-- admin: the pod settings of the reconciler, the hooks and the doctor. Most are copied from
+- reconcilerPod: the pod settings of the reconciler, the hooks and the doctor. Most are copied from
   the broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
   tolerations, cover these pods too.
 - preHook: the same settings, for hooks that run before an install or upgrade.
-- adminCode: the ConfigMaps with the reconciler's code, see reconciler/_admin-pod.tpl.
+- reconcilerCode: the ConfigMaps with the reconciler's code, see reconciler/_reconciler-pod.tpl.
 */}}
-{{- define "rabbitmq-workers.facts.adminPods" -}}
+{{- define "rabbitmq-workers.facts.reconcilerPods" -}}
   {{- $broker := .Values.broker -}}
-  {{- $own := .Values.reconciler -}}
+  {{- $overrides := .Values.reconciler -}}
 
   {{- $brokerScope := dict "root" . "component" "broker" "componentValues" $broker -}}
   {{- $account := include "rabbitmq-workers.serviceAccountName" $brokerScope -}}
@@ -423,12 +423,12 @@ This step also sets each worker's `connection`.
     {{- $worker = (first .facts.workers | default dict).componentValues | default .Values.workerDefaults -}}
   {{- end -}}
 
-  {{- $_ := set .facts "admin" (dict
+  {{- $_ := set .facts "reconcilerPod" (dict
         "resources" .facts.resources.reconciler
-        "podLabels" $own.podLabels
-        "podAnnotations" $own.podAnnotations
-        "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
-        "tolerations" ($own.tolerations | default $broker.tolerations)
+        "podLabels" $overrides.podLabels
+        "podAnnotations" $overrides.podAnnotations
+        "nodeSelector" ($overrides.nodeSelector | default $broker.nodeSelector)
+        "tolerations" ($overrides.tolerations | default $broker.tolerations)
         "affinity" (pick $broker.affinity "nodeAffinity")
         "priorityClassName" $broker.priorityClassName
         "podSecurityContext" $broker.podSecurityContext
@@ -442,10 +442,10 @@ This step also sets each worker's `connection`.
 
   {{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
   {{- $noAccount := dict "create" false "name" "" "automount" false -}}
-  {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
+  {{- $_ := set .facts "preHook" (set (omit .facts.reconcilerPod "serviceAccount") "serviceAccount" $noAccount) -}}
 
-  {{- $configMaps := include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml -}}
-  {{- $_ := set .facts "adminCode" $configMaps -}}
+  {{- $configMaps := include "rabbitmq-workers.reconciler.configMaps" (print .facts.fullname "-reconciler") -}}
+  {{- $_ := set .facts "reconcilerCode" (fromYaml $configMaps) -}}
 {{- end -}}
 
 {{/* brokerFiles: the files in the brokers' ConfigMap whose change restarts them. */}}

@@ -182,7 +182,7 @@ env:
 {{- end -}}
 
 {{/* Prints "true" if extraVolumeMounts already mounts /tmp. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.hasOwnTmp" -}}
+{{- define "rabbitmq-workers.hasCustomTmp" -}}
   {{- with .componentValues.extraVolumeMounts -}}
     {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
     {{- if regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts }}true{{ end -}}

@@ -84,8 +84,8 @@ Usage: root
 {{/*
 Lets users set a request or a limit alone. If a request ends up above its limit, whichever of the
 two still has the chart's default is set to the other. This changes `resources` in place. A quantity
-in `own`, which a worker sets itself, is never changed.
-Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
+in `overrides`, which a worker sets itself, is never changed.
+Usage: dict "path" PATH "resources" MAP ["overrides" RESOURCES_TO_KEEP]
 */}}
 {{- define "rabbitmq-workers.fitResources" -}}
   {{- /* These repeat the defaults in values.yaml, because a template can't read that file. */ -}}
@@ -97,8 +97,8 @@ Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
   {{- range $key, $default := get $defaults .path | default $defaults.workerDefaults -}}
     {{- $kind := splitList "." $key | first -}}
     {{- $name := splitList "." $key | last -}}
-    {{- $isOwn := get (get ($.own | default dict) $kind | default dict) $name -}}
-    {{- $isDefault := and (not $isOwn) (eq (dig $kind $name "" $.resources | toString) $default) -}}
+    {{- $isOverride := get (get ($.overrides | default dict) $kind | default dict) $name -}}
+    {{- $isDefault := and (not $isOverride) (eq (dig $kind $name "" $.resources | toString) $default) -}}
 
     {{- $request := dig "requests" $name "" $.resources -}}
     {{- $limit := dig "limits" $name "" $.resources -}}

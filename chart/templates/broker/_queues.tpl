@@ -89,11 +89,11 @@ reconciler declares it along with NAME.
 {{- define "rabbitmq-workers.queues" -}}
   {{- $queues := dict -}}
   {{- range $name := include "rabbitmq-workers.queueNames" . | fromJsonArray -}}
-    {{- $own := get $.Values.queues $name | default dict -}}
-    {{- $entry := dict "root" $ "name" $name "own" $own -}}
+    {{- $overrides := get $.Values.queues $name | default dict -}}
+    {{- $entry := dict "root" $ "name" $name "overrides" $overrides -}}
     {{- $defaults := include "rabbitmq-workers.queue.defaults" $entry | fromJson -}}
     {{- /* Not `merge`, which treats false as unset. */ -}}
-    {{- $queue := mergeOverwrite $defaults (deepCopy $own) -}}
+    {{- $queue := mergeOverwrite $defaults (deepCopy $overrides) -}}
 
     {{- $source := get $queues (trimSuffix ".dead" $name) | default dict -}}
     {{- $isDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source -}}
@@ -102,7 +102,7 @@ reconciler declares it along with NAME.
       An entry for NAME.dead may add bindings and configure consumers. With any other key, or in
       another virtual host, it counts as a separate queue, which checks.topologyNames refuses.
       */ -}}
-      {{- $brokerKeys := include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray -}}
+      {{- $brokerKeys := include "rabbitmq-workers.queue.brokerKeys" $overrides | fromJsonArray -}}
       {{- $otherKeys := without $brokerKeys "bindings" -}}
       {{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
       {{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
@@ -123,11 +123,14 @@ reconciler declares it along with NAME.
   {{- toJson $queues -}}
 {{- end -}}
 
-{{/* Prints what a queue inherits from `queueDefaults`, as JSON. Usage: dict "root" $ "name" NAME "own" (its entry) */}}
+{{/*
+Prints what a queue inherits from `queueDefaults`, as JSON.
+Usage: dict "root" $ "name" NAME "overrides" (its entry)
+*/}}
 {{- define "rabbitmq-workers.queue.defaults" -}}
   {{- $facts := .root.facts -}}
   {{- $all := .root.Values.queueDefaults -}}
-  {{- $type := .own.type | default $all.type -}}
+  {{- $type := .overrides.type | default $all.type -}}
   {{- $defaults := pick $all "type" "arguments" -}}
   {{- $_ := set $defaults "vhost" (get $facts.queueVhosts .name | default "/") -}}
 
@@ -159,9 +162,9 @@ reconciler declares it along with NAME.
   */ -}}
   {{- if ne $type "stream" -}}
     {{- $isTarget := eq .name ($all.deadLetter.queue | default "") -}}
-    {{- $isBoundToTarget := hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "") -}}
+    {{- $isBoundToTarget := hasKey (.overrides.bindings | default dict) ($all.deadLetter.exchange | default "") -}}
     {{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
-    {{- if or .own.deadLetter $isTarget $isBoundToTarget -}}
+    {{- if or .overrides.deadLetter $isTarget $isBoundToTarget -}}
       {{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
     {{- end -}}
   {{- end -}}
@@ -215,7 +218,7 @@ Usage: root
     {{- /* Without dead letters, the retry delay could need a new policy, which would displace the user's. */ -}}
     {{- $isListed := and (hasKey $.Values.queues $name) (dig "deadLetter" "enabled" false $queue) -}}
     {{- $isForFramework := hasKey $.facts.consumers $name -}}
-    {{- $isForOthers := or (has $name $.facts.ownImageQueues) (and $isListed (not $isForFramework)) -}}
+    {{- $isForOthers := or (has $name $.facts.customImageQueues) (and $isListed (not $isForFramework)) -}}
     {{- $isSingleActive := dig "arguments" "x-single-active-consumer" false $queue -}}
     {{- if and $isForOthers (eq $queue.type "quorum") (not $isSingleActive) -}}
       {{- $names = append $names $name -}}

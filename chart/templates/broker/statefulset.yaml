@@ -104,7 +104,7 @@ spec:
               mountPath: /var/lib/rabbitmq
             - name: data
               mountPath: /var/lib/rabbitmq/mnesia
-            {{- if not (include "rabbitmq-workers.hasOwnTmp" $scope) }}
+            {{- if not (include "rabbitmq-workers.hasCustomTmp" $scope) }}
             - name: tmp
               mountPath: /tmp
             {{- end }}
@@ -134,7 +134,7 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 64Mi
-        {{- if not (include "rabbitmq-workers.hasOwnTmp" $scope) }}
+        {{- if not (include "rabbitmq-workers.hasCustomTmp" $scope) }}
         - name: tmp
           emptyDir: {}
         {{- end }}

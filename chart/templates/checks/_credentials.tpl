@@ -24,8 +24,8 @@ password and permissions.
     {{- end }}
 
     {{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
-    {{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
-    {{- if or $login.username (not $login.existingSecret) }}
+    {{- $credentials := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
+    {{- if or $credentials.username (not $credentials.existingSecret) }}
       {{- with get $taken $name }}
         - {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another name
       {{- end }}
@@ -196,8 +196,8 @@ the others would reject a broker with a new cookie.
   {{- end }}
 {{- end -}}
 
-{{/* Checks a worker's own login. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.checks.login" -}}
+{{/* Checks the `user` or `existingSecret` with which a worker connects. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.credentials" -}}
   {{- $users := .root.Values.users }}
   {{- with and .root.facts.hasReconciler .componentValues.user }}
     {{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}

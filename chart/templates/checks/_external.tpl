@@ -73,8 +73,8 @@ print the password.
 {{- end -}}
 
 {{/*
-Reports values that have no effect on an external broker without a management login, where the chart
-can declare nothing.
+Reports values that have no effect on an external broker without management credentials, where the
+chart can declare nothing.
 */}}
 {{- define "rabbitmq-workers.checks.unmanagedBroker" -}}
   {{- $found := list }}

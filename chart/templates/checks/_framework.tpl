@@ -36,7 +36,7 @@ connectTimeoutSeconds: 10
         {{ $.path }}.enabled to false
     {{- end }}
 
-    {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
+    {{- range $name, $probe := pick .overrides "startupProbe" "readinessProbe" "livenessProbe" }}
       {{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
         - {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add
           httpGet, exec, tcpSocket or grpc
@@ -58,7 +58,7 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.checks.unreadOptions" -}}
   {{- $paths := list }}
   {{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
-    {{- $isSetByWorker := not (kindIs "invalid" (index $.own $key)) }}
+    {{- $isSetByWorker := not (kindIs "invalid" (index $.overrides $key)) }}
     {{- $isSetInDefaults := ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default) }}
     {{- if $isSetByWorker }}
       {{- $paths = append $paths (print $.path "." $key) }}

@@ -8,7 +8,7 @@ the new one.
     {{- $_ := set $sections "broker" .Values.broker }}
   {{- end }}
   {{- range .facts.workers }}
-    {{- $_ := set $sections .path .own }}
+    {{- $_ := set $sections .path .overrides }}
   {{- end }}
 
   {{- range $path, $section := $sections }}
@@ -44,12 +44,12 @@ Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't c
     {{- $values := get $.Values $path }}
     {{- $resources := get $.facts.resources $path }}
     {{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $resources) }}
-    {{- $scope := dict "path" $path "componentValues" $values "own" $values }}
+    {{- $scope := dict "path" $path "componentValues" $values "overrides" $values }}
     {{- include "rabbitmq-workers.checks.extraRequests" $scope }}
   {{- end }}
 
   {{- range .facts.workers }}
-    {{- $container := dict "path" .path "resources" .componentValues.resources "own" .own.resources }}
+    {{- $container := dict "path" .path "resources" .componentValues.resources "overrides" .overrides.resources }}
     {{- include "rabbitmq-workers.checks.containerRequests" $container }}
     {{- include "rabbitmq-workers.checks.extraRequests" . }}
   {{- end }}
@@ -58,7 +58,7 @@ Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't c
 {{/* Checks the requests of the containers that the user adds to a pod. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.extraRequests" -}}
   {{- range $key, $containers := pick .componentValues "extraContainers" "extraInitContainers" }}
-    {{- $section := hasKey $.own $key | ternary $.path "workerDefaults" }}
+    {{- $section := hasKey $.overrides $key | ternary $.path "workerDefaults" }}
     {{- range $i, $container := $containers }}
       {{- $path := printf "%s.%s[%d]" $section $key $i }}
       {{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $container.resources) }}
@@ -69,18 +69,18 @@ Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't c
 {{/*
 Checks the requests of one container. For a worker, pass the resources that it sets itself too, so
 that an inherited quantity is reported under workerDefaults.
-Usage: dict "path" PATH "resources" MAP ["own" MAP]
+Usage: dict "path" PATH "resources" MAP ["overrides" MAP]
 */}}
 {{- define "rabbitmq-workers.checks.containerRequests" -}}
-  {{- $own := hasKey . "own" | ternary .own .resources | default dict }}
+  {{- $overrides := hasKey . "overrides" | ternary .overrides .resources | default dict }}
   {{- range $name, $limit := (.resources).limits }}
     {{- $request := get ($.resources.requests | default dict) $name }}
     {{- $requestAmount := include "rabbitmq-workers.amount" $request }}
     {{- $limitAmount := include "rabbitmq-workers.amount" $limit }}
 
     {{- if and $limitAmount (gt (float64 $requestAmount) (float64 $limitAmount)) }}
-      {{- $requestPath := hasKey ($own.requests | default dict) $name | ternary $.path "workerDefaults" }}
-      {{- $limitPath := hasKey ($own.limits | default dict) $name | ternary $.path "workerDefaults" }}
+      {{- $requestPath := hasKey ($overrides.requests | default dict) $name | ternary $.path "workerDefaults" }}
+      {{- $limitPath := hasKey ($overrides.limits | default dict) $name | ternary $.path "workerDefaults" }}
       - {{ $requestPath }}.resources.requests.{{ $name }} is
         {{ include "rabbitmq-workers.text" $request }}, above
         {{ $limitPath }}.resources.limits.{{ $name }}, {{ include "rabbitmq-workers.text" $limit }}:

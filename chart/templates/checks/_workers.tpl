@@ -5,10 +5,10 @@
         "(reconciler|guard)(-topology)?" "await" "doctor" "preflight" "workers-dashboard" "broker.*" }}
 
   {{- range .facts.workers }}
-    {{- include "rabbitmq-workers.checks.ownKeys" . }}
+    {{- include "rabbitmq-workers.checks.overrides" . }}
     {{- include "rabbitmq-workers.checks.framework" . }}
     {{- include "rabbitmq-workers.checks.workerQueues" . }}
-    {{- include "rabbitmq-workers.checks.login" . }}
+    {{- include "rabbitmq-workers.checks.credentials" . }}
     {{- include "rabbitmq-workers.checks.secondUrl" . }}
     {{- include "rabbitmq-workers.checks.disruptionBudget" . }}
     {{- include "rabbitmq-workers.checks.autoscaling" . }}
@@ -92,18 +92,18 @@ Reports keys that don't belong in a worker's own values, and keys that it must s
 those below it take one worker.
 Usage: SCOPE
 */}}
-{{- define "rabbitmq-workers.checks.ownKeys" -}}
+{{- define "rabbitmq-workers.checks.overrides" -}}
   {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
   {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
-    {{- if and (eq . "queue") (hasKey $.own .) }}
+    {{- if and (eq . "queue") (hasKey $.overrides .) }}
       - {{ $.path }}.queue is set, but a consumer takes a list: replace it with {{ $.path }}.queues:
-        [{{ $.own.queue }}]
-    {{- else if hasKey $.own . }}
+        [{{ $.overrides.queue }}]
+    {{- else if hasKey $.overrides . }}
       - {{ $.path }}.{{ . }} is set, but only a {{ $otherRole }} has that value: remove it
     {{- end }}
   {{- end }}
 
-  {{- range $key, $_ := pick .own "code" "packageIndex" "checkCode" }}
+  {{- range $key, $_ := pick .overrides "code" "packageIndex" "checkCode" }}
     - {{ $.path }}.{{ $key }} is set, but all workers share that value: move it to
       workerDefaults.{{ $key }}
   {{- end }}
@@ -120,7 +120,7 @@ Usage: SCOPE
         "queue" "test" }}
   {{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
     {{- $notInherited := get (get $.root.Values $.role) $key }}
-    {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
+    {{- $fallsBack := and (not (hasKey $.overrides $key)) (deepEqual $value (get $builtIn $key)) }}
     {{- $isRead := or $.hasFramework (hasPrefix "queue" $key) }}
     {{- if and $isRead $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
       - {{ $.path }}.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }},

@@ -142,7 +142,7 @@ Usage: root
 */}}
 {{- define "rabbitmq-workers.guard.env" -}}
 {{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
-{{- include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" $host) -}}
+{{- include "rabbitmq-workers.reconciler.managementEnv" (dict "root" . "host" $host) -}}
 {{- if .facts.isShared }}
 CHECKSUM: {{ quote .facts.state.checksum }}
 {{- end }}
@@ -153,11 +153,11 @@ CHECKSUM: {{ quote .facts.state.checksum }}
 {{- if .facts.isShared }}
 - secret:
     name: {{ .facts.fullname }}-guard
-{{- include "rabbitmq-workers.admin.externalSources" . }}
+{{- include "rabbitmq-workers.reconciler.externalSources" . }}
 {{- else }}
-{{- include "rabbitmq-workers.admin.cookieSource" . }}
-{{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
-{{- include "rabbitmq-workers.admin.caSource" . }}
+{{- include "rabbitmq-workers.reconciler.cookieSource" . }}
+{{- include "rabbitmq-workers.reconciler.credentialsSource" (dict "root" . "role" "administrator") }}
+{{- include "rabbitmq-workers.reconciler.caSource" . }}
 {{- /* What the previous revision recorded in the brokers' ConfigMap, see broker/configmap.yaml. */}}
 - configMap:
     name: {{ .facts.broker }}

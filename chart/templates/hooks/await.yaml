@@ -61,7 +61,7 @@ Usage: dict "root" $ "events" EVENTS "service" NAME
 */}}
 {{- define "rabbitmq-workers.await.spec" -}}
 {{- $root := .root -}}
-{{- $scope := dict "root" $root "component" "await" "componentValues" $root.facts.admin -}}
+{{- $scope := dict "root" $root "component" "await" "componentValues" $root.facts.reconcilerPod -}}
 {{- $isRollback := eq .events "post-rollback" -}}
 {{- $timeout := int $root.Values.reconciler.timeoutSeconds -}}
 {{- if $isRollback -}}
@@ -79,7 +79,7 @@ template:
     {{- include "rabbitmq-workers.podSpec" $scope | nindent 4 }}
     containers:
       - name: await
-        {{- include "rabbitmq-workers.admin.image" $root | nindent 8 }}
+        {{- include "rabbitmq-workers.reconciler.image" $root | nindent 8 }}
         command:
           - python3
           - -m
@@ -108,6 +108,6 @@ template:
           - name: code
             mountPath: /code/admin
     volumes:
-      {{- $code := dict "root" $root "configMaps" $root.facts.adminCode }}
-      {{- include "rabbitmq-workers.admin.codeVolume" $code | nindent 6 }}
+      {{- $code := dict "root" $root "configMaps" $root.facts.reconcilerCode }}
+      {{- include "rabbitmq-workers.reconciler.codeVolume" $code | nindent 6 }}
 {{- end -}}

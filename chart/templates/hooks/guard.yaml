@@ -11,7 +11,7 @@ code, and it sees the old Secrets, which match the running brokers.
 {{- $guard := include "rabbitmq-workers.componentName" (dict "root" . "component" "guard") -}}
 {{- $configMaps := dict $guard "{common,brokers,guard}/*" -}}
 {{- if .facts.isShared -}}
-  {{- $configMaps = include "rabbitmq-workers.admin.configMaps" $guard | fromYaml -}}
+  {{- $configMaps = include "rabbitmq-workers.reconciler.configMaps" $guard | fromYaml -}}
 {{- end -}}
 
 {{- range $name, $packages := $configMaps }}
@@ -22,7 +22,7 @@ metadata:
   {{- $metadata := dict "root" $ "component" "guard" "name" $name "annotations" $annotations }}
   {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 data:
-  {{- include "rabbitmq-workers.admin.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
+  {{- include "rabbitmq-workers.reconciler.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
 {{- end }}
 
 {{- if .facts.isShared }}
@@ -83,7 +83,7 @@ template:
     {{- end }}
     containers:
       - name: guard
-        {{- include "rabbitmq-workers.admin.image" .root | nindent 8 }}
+        {{- include "rabbitmq-workers.reconciler.image" .root | nindent 8 }}
         command: {{ toJson .job.command }}
         {{- $env := include "rabbitmq-workers.guard.env" .root | fromYaml }}
         {{- include "rabbitmq-workers.env" (list $env (dict "PYTHONPATH" "/code")) | nindent 8 }}
@@ -98,7 +98,7 @@ template:
             mountPath: /run/tools
           {{- end }}
     volumes:
-      {{- include "rabbitmq-workers.admin.codeVolume" (pick . "root" "configMaps") | nindent 6 }}
+      {{- include "rabbitmq-workers.reconciler.codeVolume" (pick . "root" "configMaps") | nindent 6 }}
       - name: secrets
         projected:
           sources:

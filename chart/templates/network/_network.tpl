@@ -1,11 +1,11 @@
 {{/*
-A pod selector for one of three groups: broker, admin or workers. Each pod of the release is in
+A pod selector for one of three groups: broker, reconciler or workers. Each pod of the release is in
 exactly one group, so none escapes the NetworkPolicies. `workers` selects every pod that the other
 two don't, such as those of CronJobs.
-Usage: dict "root" $ "group" (broker, admin or workers)
+Usage: dict "root" $ "group" (broker, reconciler or workers)
 */}}
 {{- define "rabbitmq-workers.networkPolicy.pods" -}}
-{{- $admin := "await, doctor, guard, reconciler" -}}
+{{- $reconcilerPods := "await, doctor, guard, reconciler" -}}
 matchLabels:
   {{- .root.facts.releaseLabels | nindent 2 }}
 matchExpressions:
@@ -13,12 +13,12 @@ matchExpressions:
     {{- if eq .group "broker" }}
     operator: In
     values: [broker]
-    {{- else if eq .group "admin" }}
+    {{- else if eq .group "reconciler" }}
     operator: In
-    values: [{{ $admin }}]
+    values: [{{ $reconcilerPods }}]
     {{- else }}
     operator: NotIn
-    values: [broker, {{ $admin }}]
+    values: [broker, {{ $reconcilerPods }}]
     {{- end }}
 {{- end -}}
 

@@ -22,7 +22,7 @@ spec:
         {{- include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "amqp") | trim | nindent 8 }}
     - from:
         - podSelector:
-            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "admin") | nindent 12 }}
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "reconciler") | nindent 12 }}
       ports:
         {{- include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "management") | trim | nindent 8 }}
         - port: 4369 # epmd

@@ -20,8 +20,8 @@ Usage: root
   `described` tells the reconciler that the queue's entry has settings to apply. With `adopt: false`,
   `type` is not such a setting: it only states what type the existing queue has.
   */ -}}
-  {{- $own := get $.Values.queues $name | default dict -}}
-  {{- $settings := include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray -}}
+  {{- $overrides := get $.Values.queues $name | default dict -}}
+  {{- $settings := include "rabbitmq-workers.queue.brokerKeys" $overrides | fromJsonArray -}}
   {{- if not (dig "adopt" true $queue) -}}
     {{- $settings = without $settings "type" -}}
   {{- end -}}
@@ -29,12 +29,12 @@ Usage: root
     {{- $_ := set $entry "described" true -}}
   {{- end -}}
 
-  {{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) -}}
+  {{- if and (has $name $.facts.customImageQueues) (not $.facts.isShared) -}}
     {{- $_ := set $entry "consumedByOwnImage" true -}}
   {{- end -}}
 
   {{- /* "failed" delays no nack: a consumer outside the release may be our worker, which nacks to drain. */ -}}
-  {{- $retryType := has $name $.facts.ownImageQueues | ternary "all" "failed" -}}
+  {{- $retryType := has $name $.facts.customImageQueues | ternary "all" "failed" -}}
   {{- if has $name $.facts.delayedRetryQueues -}}
     {{- $_ := set $entry "delayedRetry" $retryType -}}
   {{- end -}}
@@ -86,7 +86,7 @@ Usage: root
   {{- with .password -}}
     {{- $_ := set $entry "checksum" (sha256sum .) -}}
   {{- end -}}
-  {{- $users = append $users (merge $entry .login) -}}
+  {{- $users = append $users (merge $entry .credentials) -}}
 {{- end -}}
 
 {
@@ -157,7 +157,7 @@ Usage: root
         "owner" .facts.owner
         "consumed_queues" (uniq $consumedQueues)
         "warnings" $warnings -}}
-  {{- with .facts.ownImageQueues -}}
+  {{- with .facts.customImageQueues -}}
     {{- $_ := set $release "own_image_queues" . -}}
   {{- end -}}
   {{- with include "rabbitmq-workers.state.unconsumedQueues" . | fromJsonArray -}}

@@ -1,9 +1,9 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
 {{- /* After SIGTERM, the reconciler finishes its request, which may import many queues. */ -}}
-{{- $values := merge (dict "terminationGracePeriodSeconds" 30) .facts.admin -}}
+{{- $values := merge (dict "terminationGracePeriodSeconds" 30) .facts.reconcilerPod -}}
 {{- $scope := dict "root" . "component" "reconciler" "componentValues" $values -}}
-{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
+{{- $env := include "rabbitmq-workers.reconciler.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 
 {{- /*
 Under Helm, this pod gets ready even if the broker doesn't match the values: the await hook reports
@@ -15,10 +15,10 @@ the hook and sees only this pod's health, so there the pod is ready only once th
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- if $hasTools -}}
   {{- $defaultContainer := dict "kubectl.kubernetes.io/default-container" "reconciler" -}}
-  {{- $_ := set $values "podAnnotations" (merge $defaultContainer .facts.admin.podAnnotations) -}}
+  {{- $_ := set $values "podAnnotations" (merge $defaultContainer .facts.reconcilerPod.podAnnotations) -}}
 {{- end -}}
 
-{{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
+{{- $checksums := dict "code" (include "rabbitmq-workers.reconciler.code" (dict "root" . "packages" "**")) -}}
 
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
@@ -43,13 +43,13 @@ spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
       containers:
         - name: reconciler
-          {{- include "rabbitmq-workers.admin.image" . | nindent 10 }}
+          {{- include "rabbitmq-workers.reconciler.image" . | nindent 10 }}
           command: [python3, -m, admin, reconcile]
           {{- include "rabbitmq-workers.env" (list $env (dict
                 "CHECKSUM" .facts.state.checksum
                 "PYTHONPATH" "/code"
                 "RECONCILER_URL" "http://localhost:8080")) | nindent 10 }}
-          {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.admin | nindent 10 }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.reconcilerPod | nindent 10 }}
           volumeMounts:
             - name: code
               mountPath: /code/admin
@@ -79,8 +79,8 @@ spec:
         {{- include "rabbitmq-workers.tools.container" $scope | nindent 8 }}
         {{- end }}
       volumes:
-        {{- $code := dict "root" . "configMaps" .facts.adminCode }}
-        {{- include "rabbitmq-workers.admin.codeVolume" $code | nindent 8 }}
+        {{- $code := dict "root" . "configMaps" .facts.reconcilerCode }}
+        {{- include "rabbitmq-workers.reconciler.codeVolume" $code | nindent 8 }}
         # The desired state, and every Secret that it refers to.
         - name: secrets
           projected:
@@ -88,13 +88,13 @@ spec:
               - secret:
                   name: {{ .facts.fullname }}-reconciler
               {{- if .facts.isShared }}
-              {{- include "rabbitmq-workers.admin.externalSources" . | trim | nindent 14 }}
+              {{- include "rabbitmq-workers.reconciler.externalSources" . | trim | nindent 14 }}
               {{- else }}
-              {{- include "rabbitmq-workers.admin.cookieSource" . | trim | nindent 14 }}
-              {{- include "rabbitmq-workers.admin.caSource" . | trim | nindent 14 }}
+              {{- include "rabbitmq-workers.reconciler.cookieSource" . | trim | nindent 14 }}
+              {{- include "rabbitmq-workers.reconciler.caSource" . | trim | nindent 14 }}
               {{- range $role, $_ := .facts.users }}
               {{- $user := dict "root" $ "role" $role }}
-              {{- include "rabbitmq-workers.admin.loginSource" $user | trim | nindent 14 }}
+              {{- include "rabbitmq-workers.reconciler.credentialsSource" $user | trim | nindent 14 }}
               {{- end }}
               {{- with .Values.broker.definitions }}
               {{- if .existingSecret }}

@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- /* With the release's own broker, the admin pods use the brokers' ServiceAccount instead. */ -}}
+{{- /* With the release's own broker, the reconciler's pods use the brokers' ServiceAccount instead. */ -}}
 {{- if .facts.isShared -}}
 apiVersion: v1
 kind: ServiceAccount

@@ -69,7 +69,7 @@ MQ_QUEUE: {{ toJson .root.facts.testQueue }}
 MQ_COUNT: 1
 # The test queue needs no dead letters.
 MQ_INSPECT_QUEUE: false
-# Retry a refused login: a changed password may take two minutes to reach the broker.
+# Retry refused credentials: a changed password may take two minutes to reach the broker.
 MQ_REFUSAL_GRACE: 120
 # Clear these, in case the worker's own Secret or env sets them.
 MQ_CH: ""

@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.hasReconciler -}}
 {{- $spec := include "rabbitmq-workers.doctor.spec" . -}}
-{{- $scope := dict "root" . "component" "doctor" "componentValues" .facts.admin -}}
+{{- $scope := dict "root" . "component" "doctor" "componentValues" .facts.reconcilerPod -}}
 {{- $metadata := include "rabbitmq-workers.podMetadata" $scope -}}
 {{- $hook := dict
       "helm.sh/hook" "test"
@@ -14,8 +14,8 @@ metadata:
         "root" .
         "component" "doctor"
         "name" (include "rabbitmq-workers.hookName" (dict "root" . "suffix" "doctor" "spec" (print $metadata $spec)))
-        "labels" .facts.admin.podLabels
-        "annotations" (merge $hook .facts.admin.podAnnotations)) | nindent 2 }}
+        "labels" .facts.reconcilerPod.podLabels
+        "annotations" (merge $hook .facts.reconcilerPod.podAnnotations)) | nindent 2 }}
 spec:
   {{- $spec | nindent 2 }}
 {{- end }}
@@ -25,24 +25,24 @@ spec:
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
-{{ include "rabbitmq-workers.podSpec" (dict "root" . "component" "doctor" "componentValues" .facts.admin) }}
+{{ include "rabbitmq-workers.podSpec" (dict "root" . "component" "doctor" "componentValues" .facts.reconcilerPod) }}
 containers:
   - name: doctor
-    {{- include "rabbitmq-workers.admin.image" . | nindent 4 }}
+    {{- include "rabbitmq-workers.reconciler.image" . | nindent 4 }}
     {{- /* A changed password in an existing Secret may take two minutes to reach the broker. */}}
     command: [python3, -m, admin, doctor, --timeout, "120"]
-    {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml }}
+    {{- $env := include "rabbitmq-workers.reconciler.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml }}
     {{- include "rabbitmq-workers.env" (list $env (dict
           "PYTHONPATH" "/code"
           "RECONCILER_URL" (printf "http://%s-reconciler:8080" .facts.fullname))) | nindent 4 }}
-    {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.admin | nindent 4 }}
+    {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.reconcilerPod | nindent 4 }}
     volumeMounts:
       - name: code
         mountPath: /code/admin
       - name: secrets
         mountPath: /run/secrets/rabbitmq
 volumes:
-  {{- include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" .facts.adminCode) | nindent 2 }}
+  {{- include "rabbitmq-workers.reconciler.codeVolume" (dict "root" . "configMaps" .facts.reconcilerCode) | nindent 2 }}
   - name: secrets
     projected:
       sources:
@@ -51,7 +51,7 @@ volumes:
 
 {{/*
 The sources of the doctor's volume `secrets`. On the release's own broker, the doctor logs in as the
-administrator, which tests that login too.
+administrator, which tests those credentials too.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.doctor.sources" -}}
@@ -61,9 +61,9 @@ Usage: root
       - key: release.json
         path: release.json
 {{- if .facts.isShared }}
-{{- include "rabbitmq-workers.admin.externalSources" . }}
+{{- include "rabbitmq-workers.reconciler.externalSources" . }}
 {{- else }}
-{{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
-{{- include "rabbitmq-workers.admin.caSource" . }}
+{{- include "rabbitmq-workers.reconciler.credentialsSource" (dict "root" . "role" "administrator") }}
+{{- include "rabbitmq-workers.reconciler.caSource" . }}
 {{- end }}
 {{- end -}}

@@ -38,7 +38,7 @@ MQ_SECRETS_DIR: /run/secrets/rabbitmq
 MQ_HEARTBEAT: {{ toJson $values.heartbeatSeconds | quote }}
 MQ_CONNECT_TIMEOUT: {{ toJson $values.connectTimeoutSeconds | quote }}
 {{- /*
-Retry a refused login for long enough to outlast a password rotation, which reaches brokers and
+Retry refused credentials for long enough to outlast a password rotation, which reaches brokers and
 workers at different times.
 */}}
 MQ_REFUSAL_GRACE: "180"

@@ -8,25 +8,25 @@
 {{- end -}}
 
 {{/*
-Sets a worker's `componentValues`: its own values, merged over workerDefaults. A plain merge would mix
+Sets a worker's `componentValues`: its `overrides`, merged over workerDefaults. A plain merge would mix
 settings that exclude each other, such as two handlers of one probe. So where the worker makes its
 own choice, the conflicting default is removed first.
-Usage: {root, role, own}
+Usage: {root, role, overrides}
 */}}
 {{- define "rabbitmq-workers.worker.mergeValues" -}}
-  {{- $own := deepCopy .own -}}
+  {{- $overrides := deepCopy .overrides -}}
   {{- $defaults := deepCopy (omit .root.Values.workerDefaults "code") -}}
 
   {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" -}}
   {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " -}}
     {{- $_ := unset $defaults . -}}
-    {{- $_ := unset $own . -}}
+    {{- $_ := unset $overrides . -}}
   {{- end -}}
 
   {{- /* For these keys, null means "inherit", as in values.yaml. */ -}}
   {{- range $key := list "enabled" "replicas" "existingSecret" -}}
-    {{- if kindIs "invalid" (index $own $key) -}}
-      {{- $_ := unset $own $key -}}
+    {{- if kindIs "invalid" (index $overrides $key) -}}
+      {{- $_ := unset $overrides $key -}}
     {{- end -}}
   {{- end -}}
 
@@ -34,45 +34,45 @@ Usage: {root, role, own}
   A worker with its own repository inherits nothing of the default image. An inherited digest would
   select the default image, whatever the repository is.
   */ -}}
-  {{- if dig "image" "repository" "" $own -}}
+  {{- if dig "image" "repository" "" $overrides -}}
     {{- $_ := set $defaults "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" "IfNotPresent") -}}
   {{- end -}}
 
   {{- /*
-  `user` and `existingSecret` each provide the login, so setting one cancels the other's default.
+  `user` and `existingSecret` each provide the credentials, so setting one cancels the other's default.
   */ -}}
-  {{- if $own.user -}}
+  {{- if $overrides.user -}}
     {{- $_ := set $defaults "existingSecret" "" -}}
   {{- end -}}
-  {{- if $own.existingSecret -}}
+  {{- if $overrides.existingSecret -}}
     {{- $_ := set $defaults "user" "" -}}
   {{- end -}}
 
   {{- /* A Job inherits neither autoscaling nor a disruption budget. */ -}}
-  {{- if eq ($own.kind | default $defaults.kind) "Job" -}}
+  {{- if eq ($overrides.kind | default $defaults.kind) "Job" -}}
     {{- $_ := set $defaults.autoscaling "type" "none" -}}
     {{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
   {{- end -}}
 
   {{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe or hook. */ -}}
-  {{- if eq (dig "strategy" "type" "" $own | toString) "Recreate" -}}
+  {{- if eq (dig "strategy" "type" "" $overrides | toString) "Recreate" -}}
     {{- $_ := set $defaults "strategy" dict -}}
   {{- end -}}
-  {{- range $name, $_ := $own.env -}}
+  {{- range $name, $_ := $overrides.env -}}
     {{- $_ := unset $defaults.env $name -}}
   {{- end -}}
-  {{- range $name, $_ := $own.lifecycle -}}
+  {{- range $name, $_ := $overrides.lifecycle -}}
     {{- $_ := unset $defaults.lifecycle $name -}}
   {{- end -}}
-  {{- range $name, $probe := pick $own "startupProbe" "readinessProbe" "livenessProbe" -}}
+  {{- range $name, $probe := pick $overrides "startupProbe" "readinessProbe" "livenessProbe" -}}
     {{- if and $probe (or $probe.httpGet $probe.exec $probe.tcpSocket $probe.grpc) -}}
       {{- $timing := omit (get $defaults $name | default dict) "httpGet" "exec" "tcpSocket" "grpc" -}}
       {{- $_ := set $defaults $name $timing -}}
     {{- end -}}
   {{- end -}}
 
-  {{- $_ := set $own "envFrom" (concat $defaults.envFrom ($own.envFrom | default list)) -}}
-  {{- $values := mergeOverwrite $defaults $own -}}
+  {{- $_ := set $overrides "envFrom" (concat $defaults.envFrom ($overrides.envFrom | default list)) -}}
+  {{- $values := mergeOverwrite $defaults $overrides -}}
   {{- include "rabbitmq-workers.dropNulls" $values -}}
   {{- $_ := set . "componentValues" $values -}}
 {{- end -}}
@@ -85,10 +85,10 @@ Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.requestMemory" -}}
   {{- $resources := .componentValues.resources -}}
-  {{- $ownRequests := (.own.resources).requests | default dict -}}
+  {{- $requestOverrides := (.overrides.resources).requests | default dict -}}
   {{- $lacksRequest := and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) -}}
 
-  {{- if and $lacksRequest (not (hasKey $ownRequests "memory")) -}}
+  {{- if and $lacksRequest (not (hasKey $requestOverrides "memory")) -}}
     {{- $limit := dig "limits" "memory" "256Mi" $resources -}}
     {{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
   {{- end -}}

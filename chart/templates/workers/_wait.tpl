@@ -1,5 +1,5 @@
 {{/*
-The init container that holds back a worker with `framework: none` until the broker has its login
+The init container that holds back a worker with `framework: none` until the broker has its user
 and its queues. It uses the Python image, because the worker's own image may have no shell.
 Usage: SCOPE
 */}}
@@ -14,17 +14,17 @@ Usage: SCOPE
 {{- end -}}
 
 {{- /*
-If the pod sets no runAsUser, give this container the admin pods' user. The worker's image may have
+If the pod sets no runAsUser, give this container the reconciler's user. The worker's image may have
 a non-root USER, but the Python image runs as root, which runAsNonRoot refuses.
 */ -}}
 {{- $values := pick .componentValues "resources" "securityContext" | deepCopy -}}
 {{- if not (hasKey (.componentValues.podSecurityContext | default dict) "runAsUser") -}}
-  {{- $user := pick ($facts.admin.podSecurityContext | default dict) "runAsUser" -}}
+  {{- $user := pick ($facts.reconcilerPod.podSecurityContext | default dict) "runAsUser" -}}
   {{- $values = merge $values (dict "securityContext" $user) -}}
 {{- end -}}
 
 - name: wait-for-broker
-  {{- include "rabbitmq-workers.admin.image" .root | nindent 2 }}
+  {{- include "rabbitmq-workers.reconciler.image" .root | nindent 2 }}
   command: [python3, -I, -c]
   args:
     - {{ .root.Subcharts.runtime.Files.Get "installer/wait_for_broker.py" | toJson }}

@@ -159,7 +159,7 @@ volumeMounts:
   - name: installer
     mountPath: /installer
   {{- end }}
-  {{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
+  {{- if not (include "rabbitmq-workers.hasCustomTmp" .) }}
   - name: temporary
     mountPath: /tmp
   {{- end }}
@@ -226,7 +226,7 @@ volumeMounts:
 - name: packages
   emptyDir: {}
 {{- end }}
-{{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
+{{- if not (include "rabbitmq-workers.hasCustomTmp" .) }}
 - name: temporary
   emptyDir: {}
 {{- end }}

@@ -4,10 +4,10 @@
   component           its name and component label
   path                its values path, for error messages
   role                producer or consumer
-  own                 the values that it sets itself
+  overrides           the values that it sets itself
   componentValues     those values, merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
-  user, connection    its key in `.facts.users`; how it reaches the broker, see _login.tpl
+  user, connection    its key in `.facts.users`; how it reaches the broker, see _connection.tpl
   usesOwnBroker       whether the chart connects it to the release's broker
   image, pullPolicy   its container image
   hasImage            whether it has a worker image; if not, it starts from the Python image
@@ -99,7 +99,7 @@ Usage: root
 {{- define "rabbitmq-workers.missingImage" -}}
   {{- $image := "" -}}
   {{- range .facts.workers -}}
-    {{- $usesDefaultImage := and .hasImage (not .own.image) -}}
+    {{- $usesDefaultImage := and .hasImage (not .overrides.image) -}}
     {{- if and $usesDefaultImage (not (contains "/" .image)) (ne .pullPolicy "Never") -}}
       {{- $image = .image -}}
     {{- end -}}

@@ -37,7 +37,7 @@ spec:
           restartPolicy: OnFailure
           volumes:
             {{- include "rabbitmq-workers.worker.volumes" $scope | trim | nindent 12 }}
-          {{- /* The volumes have the login in existingSecret. Keep its other keys out of envFrom. */}}
+          {{- /* The volumes have the credentials in existingSecret. Keep its other keys out of envFrom. */}}
           {{- $_ := unset $values "existingSecret" }}
           {{- if $scope.installs }}
           initContainers:
@@ -59,8 +59,8 @@ spec:
 {{- end }}
 
 {{/*
-The values of a schedule's pod, as YAML. The pod only publishes a message. It has the image, login
-and node settings of the queue's consumer, but neither its code nor its other secrets.
+The values of a schedule's pod, as YAML. The pod only publishes a message. It has the image,
+credentials and node settings of the queue's consumer, but neither its code nor its other secrets.
 Usage: the consumer's SCOPE
 */}}
 {{- define "rabbitmq-workers.schedule.values" -}}

@@ -1,19 +1,19 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.scaler -}}
 {{- $scope := dict "root" . "component" "scaler" -}}
-{{- $login := dig "users" "scaler" "login" dict .facts -}}
+{{- $credentials := dig "users" "scaler" "credentials" dict .facts -}}
 {{- $tls := .facts.tls -}}
 {{- $ca := and .Values.broker.tls.enabled $tls.keys.ca (dict "name" $tls.server "key" $tls.keys.ca) -}}
 
 {{- if .facts.isShared -}}
   {{- with .Values.externalBroker -}}
     {{- $keys := .management.secretKeys -}}
-    {{- $login = dict
+    {{- $credentials = dict
           "secret" .management.existingSecret
           "usernameKey" $keys.username
           "passwordKey" $keys.password -}}
     {{- if not .management.url -}}
-      {{- $_ := set $login "urlKey" $keys.url -}}
+      {{- $_ := set $credentials "urlKey" $keys.url -}}
     {{- end -}}
     {{- $ca = and .tls.existingSecret .tls.secretKeys.ca (dict "name" .tls.existingSecret "key" .tls.secretKeys.ca) -}}
   {{- end -}}
@@ -26,14 +26,14 @@ metadata:
 spec:
   secretTargetRef:
     - parameter: username
-      name: {{ quote $login.secret }}
-      key: {{ quote $login.usernameKey }}
+      name: {{ quote $credentials.secret }}
+      key: {{ quote $credentials.usernameKey }}
     - parameter: password
-      name: {{ quote $login.secret }}
-      key: {{ quote $login.passwordKey }}
-    {{- with $login.urlKey }}
+      name: {{ quote $credentials.secret }}
+      key: {{ quote $credentials.passwordKey }}
+    {{- with $credentials.urlKey }}
     - parameter: host
-      name: {{ quote $login.secret }}
+      name: {{ quote $credentials.secret }}
       key: {{ quote . }}
     {{- end }}
     {{- with $ca }}

@@ -1,10 +1,10 @@
 {{/*
-Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of
-`helm test`.
+Parts of the reconciler's pods. These are all the pods that run charts/runtime/admin: the reconciler
+itself, the guard, await, and the doctor of `helm test`.
 */}}
 
-{{/* The admin container's image and imagePullPolicy. Usage: root */}}
-{{- define "rabbitmq-workers.admin.image" -}}
+{{/* The container's image and imagePullPolicy. Usage: root */}}
+{{- define "rabbitmq-workers.reconciler.image" -}}
 {{- $image := .Values.reconciler.image -}}
 {{- $defaultTag := include "rabbitmq-workers.pythonTag" . -}}
 image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" $defaultTag) | quote }}
@@ -16,24 +16,24 @@ The ConfigMaps with the modules that `python3 -m admin` needs, as a YAML map of 
 are two, because a client-side `kubectl apply` copies each into an annotation of at most 256 KiB.
 Usage: the first ConfigMap's name
 */}}
-{{- define "rabbitmq-workers.admin.configMaps" -}}
+{{- define "rabbitmq-workers.reconciler.configMaps" -}}
 {{ . }}: "{*,brokers/*,commands/*,common/*,reconciler/*}"
 {{ . }}-topology: "topology/*"
 {{- end -}}
 
 {{/*
-The code, as a ConfigMap's data. A key can't hold a slash, so admin.codeVolume restores the paths.
+The code, as a ConfigMap's data. A key can't hold a slash, so reconciler.codeVolume restores the paths.
 Usage: dict "root" $ "packages" GLOB
 */}}
-{{- define "rabbitmq-workers.admin.code" -}}
+{{- define "rabbitmq-workers.reconciler.code" -}}
 {{- range $path, $bytes := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
 {{ trimPrefix "admin/" $path | replace "/" "." }}: |
   {{- toString $bytes | trim | nindent 2 }}
 {{- end }}
 {{- end -}}
 
-{{/* The volume that mounts the data of admin.code. Usage: dict "root" $ "configMaps" MAP of names to globs */}}
-{{- define "rabbitmq-workers.admin.codeVolume" -}}
+{{/* The volume that mounts the data of reconciler.code. Usage: dict "root" $ "configMaps" MAP of names to globs */}}
+{{- define "rabbitmq-workers.reconciler.codeVolume" -}}
 - name: code
   projected:
     sources:
@@ -49,10 +49,10 @@ Usage: dict "root" $ "packages" GLOB
 {{- end -}}
 
 {{/*
-The environment variables that tell the admin code how to reach the management API, as YAML.
+The environment variables that tell the reconciler's code how to reach the management API, as YAML.
 Usage: dict "root" $ "host" (a name of the Service)
 */}}
-{{- define "rabbitmq-workers.admin.managementEnv" -}}
+{{- define "rabbitmq-workers.reconciler.managementEnv" -}}
 {{- $facts := .root.facts -}}
 {{- if $facts.isShared -}}
 {{- $external := .root.Values.externalBroker -}}
@@ -77,8 +77,8 @@ The helpers below print sources for the projected volume `secrets`. Each source 
 the program starts even without it, and can say what is missing.
 */}}
 
-{{/* The login and CA for an external broker, and the URL that names the workers' virtual host. Usage: root */}}
-{{- define "rabbitmq-workers.admin.externalSources" -}}
+{{/* The credentials and CA for an external broker, and the URL that names the workers' virtual host. Usage: root */}}
+{{- define "rabbitmq-workers.reconciler.externalSources" -}}
 {{- with .Values.externalBroker }}
 - secret:
     name: {{ quote .management.existingSecret }}
@@ -108,7 +108,7 @@ the program starts even without it, and can say what is missing.
 {{- end -}}
 
 {{/* The Erlang cookie. Usage: root */}}
-{{- define "rabbitmq-workers.admin.cookieSource" -}}
+{{- define "rabbitmq-workers.reconciler.cookieSource" -}}
 {{- with .facts.auth }}
 - secret:
     name: {{ quote .secret }}
@@ -120,8 +120,8 @@ the program starts even without it, and can say what is missing.
 {{- end -}}
 
 {{/* One user's name and password. Usage: dict "root" $ "role" (a key of `.facts.users`) */}}
-{{- define "rabbitmq-workers.admin.loginSource" -}}
-{{- with (get .root.facts.users .role).login }}
+{{- define "rabbitmq-workers.reconciler.credentialsSource" -}}
+{{- with (get .root.facts.users .role).credentials }}
 - secret:
     name: {{ quote .secret }}
     optional: true
@@ -134,7 +134,7 @@ the program starts even without it, and can say what is missing.
 {{- end -}}
 
 {{/* The CA of the release's own broker, if it uses TLS. Usage: root */}}
-{{- define "rabbitmq-workers.admin.caSource" -}}
+{{- define "rabbitmq-workers.reconciler.caSource" -}}
 {{- if and .Values.broker.tls.enabled .facts.tls.keys.ca }}
 - secret:
     name: {{ quote .facts.tls.server }}

@@ -20,7 +20,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
     {{- $connection = dict -}}
 
   {{- else if .root.Values.broker.enabled -}}
-    {{- /* Fall back to `worker` for an unknown user, so that checks.login can report it. */ -}}
+    {{- /* Fall back to `worker` for an unknown user, so that checks.credentials can report it. */ -}}
     {{- $user := get $facts.users .user | default $facts.users.worker -}}
     {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
     {{- $path := include "rabbitmq-workers.vhostPath" .vhost -}}
@@ -28,7 +28,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 
     {{- if .hasFramework -}}
       {{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
-      {{- $_ := set $connection "credentials" $user.login -}}
+      {{- $_ := set $connection "credentials" $user.credentials -}}
     {{- else if $user.existingSecret -}}
       {{- $_ := set $connection "urlFrom" (dict "secret" $user.existingSecret "key" "connection_string") -}}
     {{- else -}}
@@ -103,7 +103,7 @@ sources:
 {{- end -}}
 
 {{/*
-Prints a non-empty string if the worker's env points to a certificate or a login on the named
+Prints a non-empty string if the worker's env points to a certificate or to credentials on the named
 volume. The test pod and the CronJobs keep such a volume.
 Usage: dict "worker" SCOPE "name" NAME
 */}}

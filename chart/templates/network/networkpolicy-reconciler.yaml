@@ -7,12 +7,12 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "network" "suffix" "admin") | nindent 2 }}
 spec:
   podSelector:
-    {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "admin") | nindent 4 }}
+    {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "reconciler") | nindent 4 }}
   policyTypes: [Ingress, Egress]
   ingress:
     - from:
         - podSelector:
-            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "admin") | nindent 12 }}
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "reconciler") | nindent 12 }}
         {{- with $policy.from.metrics }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -22,7 +22,7 @@ spec:
     {{- include "rabbitmq-workers.networkPolicy.dns" . | nindent 4 }}
     - to:
         - podSelector:
-            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "admin") | nindent 12 }}
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "reconciler") | nindent 12 }}
       ports:
         - port: 8080
     {{- if .Values.broker.enabled }}
@@ -44,8 +44,8 @@ spec:
       {{- end }}
     {{- end }}
     {{- /*
-    Extra egress, such as for a service mesh's sidecar. The admin pods hold the Erlang cookie, so
-    they get the brokers' extra rules, not the workers'.
+    Extra egress, such as for a service mesh's sidecar. The reconciler and the guard hold the Erlang
+    cookie, so they get the brokers' extra rules, not the workers'.
     */}}
     {{- with $policy.egress.broker }}
     {{- toYaml . | nindent 4 }}
