@@ -1,15 +1,22 @@
 # yaml-language-server: $schema=values.schema.json
 
-# A release runs RabbitMQ (`broker`) and two workers (`producer` and `consumer`). Each of those
-# sections begins with the values that most people change: replicas, resources, image and Secret.
+# With these defaults, a release runs four pods:
+#
+#   producer     a sample that publishes one Hello World message per second to the queue `test`
+#   consumer     a sample that logs each message from that queue
+#   broker       RabbitMQ, with a volume of 8Gi and generated passwords
+#   reconciler   creates the queues and users that your values describe
+#
+# To run your own code, give `producer` and `consumer` your image and your queues, as their sections
+# show. To try Python code without an image, put the code in `workerDefaults.code`. To add more
+# workers, list them under `workers`. For production, set `broker.replicas` to 3.
 #
 # Wherever you name an existing Secret or PersistentVolumeClaim, you can use a Helm template, such
 # as "{{ .Release.Name }}-rabbitmq".
 
-# Besides the keys shown here, a worker can set any key of `workerDefaults`, further down. A map is
-# merged with the default map, and null removes a key from it. A list replaces the default list,
-# except that `envFrom` is added to the default. For example:
-#   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
+# A worker inherits `workerDefaults`, further down, and can override its keys. A map is merged with
+# the default map, and null removes a key from it. A list replaces the default list, except that
+# `envFrom` is added to the default. The keys in comments are examples: uncomment those you need.
 producer:
   # -- (bool) Whether to run this worker. If null, `workerDefaults.enabled` decides.
   enabled: null
@@ -18,12 +25,24 @@ producer:
   # -- Resource requests and limits. They are merged over `workerDefaults.resources`.
   resources: {}
   # -- The image to run, such as {repository: shop, tag: "1.0"}. If empty, the worker uses
-  # `workerDefaults.image`. If your image doesn't use our Python library, also set `framework:
-  # none`.
+  # `workerDefaults.image`. If your image doesn't use our Python library, also set
+  # `framework: none` and `user: app` here, and add the entry `app: {}` to `users`. Your program
+  # then gets the broker's URL as MQ_URL. See docs/getting-started/own-images.md.
   image: {}
-  # -- (string) The name of a Secret with environment variables, which must include the broker's URL
-  # as MQ_URL. If null, the worker uses `workerDefaults.existingSecret`, or else credentials that
-  # the chart creates.
+
+  # The queue to publish to:
+  # queue: orders
+
+  # With our Python library, the generator that yields the messages:
+  # source: shop:new_orders
+
+  # Your application's environment variables, and the Secrets that hold more of them:
+  # env: {TZ: UTC}
+  # envFrom: [{secretRef: {name: shop}}]
+
+  # -- (string) The name of a Secret with the broker's URL as MQ_URL, to use instead of the
+  # credentials that the chart creates. For your application's secrets, use `envFrom`. If null,
+  # `workerDefaults.existingSecret` decides.
   existingSecret: null
 
 consumer:
@@ -34,12 +53,24 @@ consumer:
   # -- Resource requests and limits. They are merged over `workerDefaults.resources`.
   resources: {}
   # -- The image to run, such as {repository: shop, tag: "1.0"}. If empty, the worker uses
-  # `workerDefaults.image`. If your image doesn't use our Python library, also set `framework:
-  # none`.
+  # `workerDefaults.image`. If your image doesn't use our Python library, also set
+  # `framework: none` and `user: app` here, and add the entry `app: {}` to `users`. Your program
+  # then gets the broker's URL as MQ_URL. See docs/getting-started/own-images.md.
   image: {}
-  # -- (string) The name of a Secret with environment variables, which must include the broker's URL
-  # as MQ_URL. If null, the worker uses `workerDefaults.existingSecret`, or else credentials that
-  # the chart creates.
+
+  # The queues to consume from:
+  # queues: [orders]
+
+  # With our Python library, the App or function that handles the messages:
+  # handler: shop:app
+
+  # Your application's environment variables, and the Secrets that hold more of them:
+  # env: {TZ: UTC}
+  # envFrom: [{secretRef: {name: shop}}]
+
+  # -- (string) The name of a Secret with the broker's URL as MQ_URL, to use instead of the
+  # credentials that the chart creates. For your application's secrets, use `envFrom`. If null,
+  # `workerDefaults.existingSecret` decides.
   existingSecret: null
 
 broker:
@@ -389,8 +420,8 @@ broker:
   extraPodSpec: {}
 
 # Defaults for every queue. You can also set `arguments` here, and the same limits as in `queues`,
-# such as `maxLength`. A limit applies to each queue whose type supports that limit. These defaults
-# are not used with an external broker.
+# such as `maxLength`. A limit applies to each queue whose type supports that limit. On an external
+# broker, these defaults apply only if you set `externalBroker.management`.
 queueDefaults:
   # -- The queue type: quorum (replicated), classic (stored on one broker) or stream (an append-only
   # log).
