@@ -97,7 +97,8 @@ Usage: dict "path" PATH "resources" MAP ["overrides" RESOURCES_TO_KEEP]
   {{- range $key, $default := get $defaults .path | default $defaults.workerDefaults -}}
     {{- $kind := splitList "." $key | first -}}
     {{- $name := splitList "." $key | last -}}
-    {{- $isOverride := get (get ($.overrides | default dict) $kind | default dict) $name -}}
+    {{- $overridden := get ($.overrides | default dict) $kind | default dict -}}
+    {{- $isOverride := get $overridden $name -}}
     {{- $isDefault := and (not $isOverride) (eq (dig $kind $name "" $.resources | toString) $default) -}}
 
     {{- $request := dig "requests" $name "" $.resources -}}

@@ -197,7 +197,7 @@ the others would reject a broker with a new cookie.
 {{- end -}}
 
 {{/* Checks the `user` or `existingSecret` with which a worker connects. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.checks.credentials" -}}
+{{- define "rabbitmq-workers.checks.workerCredentials" -}}
   {{- $users := .root.Values.users }}
   {{- with and .root.facts.hasReconciler .componentValues.user }}
     {{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}

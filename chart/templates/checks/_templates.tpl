@@ -38,7 +38,9 @@ is something else.
 Usage: TEXT
 */}}
 {{- define "rabbitmq-workers.templateInputs" -}}
+  {{- /* A quoted string, a raw string or a comment. */ -}}
   {{- $literal := "(?s:\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|/\\*.*?\\*/)" -}}
+  {{- /* An action that uses the dot itself, such as `toYaml .` or `range .`. */ -}}
   {{- $wholeContext := `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` -}}
 
   {{- $depth := 0 -}}

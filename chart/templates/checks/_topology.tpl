@@ -247,9 +247,10 @@ declare. Without it, RabbitMQ would drop messages.
 
   {{- $sections := dict "queues" .facts.queues "exchanges" .Values.exchanges "policies" .Values.policies }}
   {{- range $places }}
-    {{- $section := index (splitList "." .) 0 }}
-    {{- $map := index (splitList "." .) 1 }}
-    {{- $key := index (splitList "." .) 2 }}
+    {{- $parts := splitList "." . }}
+    {{- $section := index $parts 0 }}
+    {{- $map := index $parts 1 }}
+    {{- $key := index $parts 2 }}
 
     {{- range $name, $entry := get $sections $section }}
       {{- with dig $map $key "" $entry }}

@@ -129,7 +129,8 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
       Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
       "|PATTERN" matches the empty string unless it fails to compile.
       */}}
-      {{- $mayMatch := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
+      {{- $compiles := regexMatch (printf "|%s" .pattern) "" }}
+      {{- $mayMatch := or (regexMatch .pattern $name) (not $compiles) }}
       {{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
 
       {{- if and $wins $hasDeadLetters (not (hasKey .definition "dead-letter-exchange")) }}

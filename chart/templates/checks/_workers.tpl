@@ -1,6 +1,6 @@
 {{/* Runs the checks of each worker, and those of the workers as a whole. */}}
 {{- define "rabbitmq-workers.checks.workers" -}}
-  {{- $reservedNames := list
+  {{- $reservedPatterns := list
         "producer" "consumer" "test" "code-check" "worker-(code|installer|queues)" "scaler" "schedule"
         "(reconciler|guard)(-topology)?" "await" "doctor" "preflight" "workers-dashboard" "broker.*" }}
 
@@ -8,7 +8,7 @@
     {{- include "rabbitmq-workers.checks.overrides" . }}
     {{- include "rabbitmq-workers.checks.framework" . }}
     {{- include "rabbitmq-workers.checks.workerQueues" . }}
-    {{- include "rabbitmq-workers.checks.credentials" . }}
+    {{- include "rabbitmq-workers.checks.workerCredentials" . }}
     {{- include "rabbitmq-workers.checks.secondUrl" . }}
     {{- include "rabbitmq-workers.checks.disruptionBudget" . }}
     {{- include "rabbitmq-workers.checks.autoscaling" . }}
@@ -25,7 +25,7 @@
       {{- end }}
     {{- end }}
 
-    {{- if regexMatch (printf `^workers\.(%s)$` (join "|" $reservedNames)) .path }}
+    {{- if regexMatch (printf `^workers\.(%s)$` (join "|" $reservedPatterns)) .path }}
       - {{ .path }}: that name is reserved for the chart's own objects: choose another name
     {{- end }}
   {{- end }}

@@ -23,13 +23,13 @@ restartPolicy: Never
 activeDeadlineSeconds: 270
 initContainers:
   {{- /* Drop `volumeDevices`, because the claims behind them are replaced below. */}}
-  {{- $initContainers := dict "root" .root "value" .componentValues.extraInitContainers }}
-  {{- range include "rabbitmq-workers.rendered" $initContainers | fromYamlArray }}
+  {{- $initContainers := include "rabbitmq-workers.rendered" (dict "root" .root "value" $values.extraInitContainers) }}
+  {{- range fromYamlArray $initContainers }}
   - {{ omit . "volumeDevices" | toYaml | indent 4 | trim }}
   {{- end }}
   {{- /* Run extraContainers as native sidecars, so that they don't keep the pod from ending. */}}
-  {{- $sidecars := dict "root" .root "value" .componentValues.extraContainers }}
-  {{- range include "rabbitmq-workers.rendered" $sidecars | fromYamlArray }}
+  {{- $sidecars := include "rabbitmq-workers.rendered" (dict "root" .root "value" $values.extraContainers) }}
+  {{- range fromYamlArray $sidecars }}
   - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
     restartPolicy: Always
   {{- end }}

@@ -20,7 +20,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
     {{- $connection = dict -}}
 
   {{- else if .root.Values.broker.enabled -}}
-    {{- /* Fall back to `worker` for an unknown user, so that checks.credentials can report it. */ -}}
+    {{- /* Fall back to `worker` for an unknown user, so that checks.workerCredentials can report it. */ -}}
     {{- $user := get $facts.users .user | default $facts.users.worker -}}
     {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
     {{- $path := include "rabbitmq-workers.vhostPath" .vhost -}}

@@ -45,8 +45,8 @@ spec:
           {{- end }}
           containers:
             - name: tick
-              {{- $job := fromYaml `JOB_NAME: {fieldRef: {fieldPath: "metadata.labels['job-name']"}}` }}
-              {{- $container := merge (dict "command" "tick" "env" $job) $scope }}
+              {{- $env := fromYaml `JOB_NAME: {fieldRef: {fieldPath: "metadata.labels['job-name']"}}` }}
+              {{- $container := merge (dict "command" "tick" "env" $env) $scope }}
               {{- include "rabbitmq-workers.worker.container" $container | nindent 14 }}
               args:
                 - --job=$(JOB_NAME)
