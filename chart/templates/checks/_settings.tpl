@@ -72,8 +72,8 @@ default_vhost:
     and `encrypted:` values are allowed.
     */}}
     {{- $secretSetting := `[\w.-]*(password|passphrase|secret|secret_key|acl_token|\.default_pass)` }}
-    {{- $plainText := `([^$e\s]|\$[^(]|e[^n])` }}
-    {{- with regexFind (printf `(?m)^\s*%s\s*=\s*%s` $secretSetting $plainText) . }}
+    {{- $plainLines := regexReplaceAll `(?m)^[^=\n]*=\s*(\$\(|encrypted:).*` . "" }}
+    {{- with regexFind (printf `(?m)^\s*%s\s*=\s*\S` $secretSetting) $plainLines }}
       - broker.extraConfig has {{ splitList "=" . | first | trim }} in plain text, visible to anyone
         who can read ConfigMaps: use `$(NAME)` as the value, and set broker.env.NAME to a
         `secretKeyRef` with the Secret's `name` and `key`

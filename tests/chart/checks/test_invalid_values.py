@@ -241,6 +241,11 @@ def test_password_in_extra_config_is_refused_without_printing_it(
     assert "hunter2" not in text
 
 
+def test_password_that_begins_like_an_encrypted_one_is_refused(render_with: Render) -> None:
+    with pytest.raises(ValuesError, match=r"ssl_options\.password in plain text"):
+        render_with("broker.extraConfig=ssl_options.password = enter123")
+
+
 @pytest.mark.parametrize(
     ("component", "volume", "path"),
     [
