@@ -60,8 +60,12 @@ Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't c
   {{- range $key, $containers := pick .componentValues "extraContainers" "extraInitContainers" }}
     {{- $section := hasKey $.overrides $key | ternary $.path "workerDefaults" }}
     {{- range $i, $container := $containers }}
-      {{- $path := printf "%s.%s[%d]" $section $key $i }}
-      {{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $container.resources) }}
+      {{- /* The schema doesn't look inside these containers, so `resources` can have any shape. */}}
+      {{- $resources := $container.resources }}
+      {{- if and (kindIs "map" $resources) (kindIs "map" $resources.requests) (kindIs "map" $resources.limits) }}
+        {{- $path := printf "%s.%s[%d]" $section $key $i }}
+        {{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $resources) }}
+      {{- end }}
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -56,8 +56,8 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
     {{- include "rabbitmq-workers.checks.targets" . }}
   {{- end }}
 
-  {{- include "rabbitmq-workers.checks.requests" . }}
   {{- include "rabbitmq-workers.checks.units" . }}
+  {{- include "rabbitmq-workers.checks.requests" . }}
   {{- include "rabbitmq-workers.checks.workers" . }}
   {{- include "rabbitmq-workers.checks.schedules" . }}
   {{- include "rabbitmq-workers.checks.serviceAccounts" . }}

@@ -108,6 +108,17 @@ def test_extra_containers_request_above_its_limit_is_refused(
 
 
 @pytest.mark.parametrize(
+    "resources", ["small", {"limits": "1Gi"}, {"requests": "1Gi", "limits": {"memory": "1Gi"}}]
+)
+def test_sidecar_with_misshapen_resources_is_left_to_kubernetes(
+    render: Render, resources: object
+) -> None:
+    sidecar = {"name": "proxy", "image": "proxy:1", "resources": resources}
+    release = render({"consumer": {"extraContainers": [sidecar]}})
+    assert pod_spec(release, "consumer")["containers"][1] == sidecar
+
+
+@pytest.mark.parametrize(
     "sets",
     [
         "consumer.resources.limits.cpu=700m",
