@@ -50,8 +50,8 @@ def comparable(entries: list[dict[str, Any]]) -> list[str]:
 
 @pytest.mark.parametrize("version", [(3, 13), (4, 2), (4, 3)])
 def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[int, int]) -> None:
-    # The chart refuses a tag of RabbitMQ 3 on an image that is called rabbitmq.
-    image = {"repository": "shop/broker", "tag": f"{version[0]}.{version[1]}.0-management"}
+    # The chart refuses a tag of RabbitMQ 3 if it has -management, or the image is called rabbitmq.
+    image = {"repository": "shop/broker", "tag": f"{version[0]}.{version[1]}.0"}
     values = chart_values(shop(), "shop:app") | {
         "tests": {"enabled": False},
         "broker": {"image": image},
