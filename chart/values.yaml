@@ -94,9 +94,9 @@ broker:
   # The default is RabbitMQ's official image with the management plugin. The probes need that plugin.
   # The chart needs RabbitMQ 4.1 or newer.
   image:
-    # -- The registry that hosts the image.
+    # -- The image's registry. You don't need to set it if `repository` starts with a host.
     registry: docker.io
-    # -- The image's repository, without the registry.
+    # -- The image's name without its tag, such as acme/shop or harbor.example.com/acme/shop.
     repository: library/rabbitmq
     # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
@@ -491,16 +491,18 @@ workerDefaults:
       cpu: 50m
     limits:
       memory: 256Mi
-  # If you set no registry, tag or digest, the workers start from the plain Python image in
-  # `reconciler.image`, and install our library from the chart. That is meant for trying things out.
-  # For production, build an image.
+  # By default, the workers of the published chart run our worker image, pinned by its digest. In a
+  # clone, or with `registry: ""`, they start from the plain Python image in `reconciler.image`, and
+  # install our library from the chart. That is meant for trying things out. For production, build
+  # an image with your code, and set its `repository` and `tag` here.
   #
   # A worker that sets its own `image.repository` inherits nothing from this section, so that worker
   # must also set a tag or a digest.
   image:
-    # -- The registry that hosts the image.
-    registry: ""
-    # -- The image's repository, without the registry.
+    # -- (string) The image's registry. You don't need to set it if `repository` starts with a
+    # host.
+    registry: null
+    # -- The image's name without its tag, such as acme/shop or harbor.example.com/acme/shop.
     repository: rabbitmq-workers
     # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
@@ -838,9 +840,9 @@ reconciler:
   # You can use any image whose `python3` is Python 3.11 or newer. Workers that have no image of
   # their own start from this image too, and for them it must include pip.
   image:
-    # -- The registry that hosts the image.
+    # -- The image's registry. You don't need to set it if `repository` starts with a host.
     registry: docker.io
-    # -- The image's repository, without the registry.
+    # -- The image's name without its tag, such as acme/shop or harbor.example.com/acme/shop.
     repository: library/python
     # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""

@@ -203,28 +203,25 @@ An image reference. Callers must quote it: YAML would read [fd00::1]:5000 as the
 Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}
-  {{- $name := compact (list .image.registry .image.repository) | join "/" -}}
+  {{- /* As in Docker, the first part of a name is a host if it is localhost, or has a dot or a colon. */ -}}
+  {{- $hostPattern := "^(localhost|[^/]*[.:][^/]*)/" -}}
+
+  {{- /* A repository that starts with a host is a full name, so it doesn't get the default registry. */ -}}
+  {{- $registry := .image.registry | default "" -}}
+  {{- if and (eq $registry "docker.io") (regexMatch $hostPattern .image.repository) -}}
+    {{- $registry = "" -}}
+  {{- end -}}
+  {{- $name := compact (list $registry .image.repository) | join "/" -}}
+
+  {{- /* global.imageRegistry replaces only the registry's host. */ -}}
   {{- $mirror := (.root.Values.global).imageRegistry -}}
   {{- if and $mirror (ne (splitList "/" $mirror | first) (splitList "/" $name | first)) -}}
-    {{- /*
-    global.imageRegistry replaces only the registry's host. As in Docker, the first part of a name
-    is a host if it is localhost, or has a dot or a colon.
-    */ -}}
-    {{- $name = printf "%s/%s" $mirror (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
+    {{- $name = printf "%s/%s" $mirror (regexReplaceAll $hostPattern $name "") -}}
   {{- end -}}
-  {{- printf "%s:%s" $name (.image.tag | default .tag) -}}
 
-  {{- /*
-  A published chart has its image's digest in the default values, and a digest overrides a tag. So
-  drop that default digest if the user chose another image: by its name, by a tag, or with
-  pullPolicy Never. A mirror of the same image keeps the digest.
-  */ -}}
-  {{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
-  {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
-  {{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
-  {{- $isOtherImage := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
-  {{- if and .image.digest (not (and $hasPublishedDigest $isOtherImage)) -}}
-    @{{ .image.digest }}
+  {{- printf "%s:%s" $name (.image.tag | default .tag) -}}
+  {{- with .image.digest -}}
+    @{{ . }}
   {{- end -}}
 {{- end -}}
 

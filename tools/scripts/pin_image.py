@@ -7,8 +7,6 @@ import re
 import sys
 from pathlib import Path
 
-import yaml
-
 from chartproof import Chart, ChartproofError, InputError, render, yamlio
 
 IMAGES = "artifacthub.io/images"
@@ -16,36 +14,18 @@ USAGE = "usage: pin_image.py CHART REGISTRY DIGEST"
 
 
 def pin_image(chart: Path, registry: str, digest: str) -> None:
-    """Edit values.yaml, Chart.yaml and README.md, and check the render. Raises ChartproofError."""
+    """Edit Chart.yaml and README.md, and check the render. Raises ChartproofError."""
     if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
         raise InputError(f"the digest is {digest!r}, expected sha256:HEX: check the image's build")
     metadata = yamlio.load(yamlio.read_text(chart / "Chart.yaml"))
     image = f"{registry}/{metadata['name']}:{metadata['version']}@{digest}"
-    set_value(chart / "values.yaml", "workerDefaults.image.registry", registry)
-    set_value(chart / "values.yaml", "workerDefaults.image.digest", digest)
     list_image(chart / "Chart.yaml", metadata["name"], image)
     fill_in_registry(chart / "README.md", registry)
     check_images(chart, image)
 
 
-def set_value(file: Path, path: str, value: str) -> None:
-    """Replace the empty string at a dotted path. Comments stay, because they are the docs."""
-    text = yamlio.read_text(file)
-    node = yaml.compose(text, Loader=yaml.SafeLoader)
-    for name in path.split("."):
-        fields = node.value if isinstance(node, yaml.MappingNode) else []
-        node = next((child for key, child in fields if key.value == name), None)
-    if node is None:
-        raise InputError(f"{file}: {path} is missing: update pin_image.py")
-    start, end = node.start_mark, node.end_mark
-    found = text[start.index : end.index]
-    if found != '""':
-        raise InputError(f'{file}:{start.line + 1}: {path} is {found}, expected "": reset it')
-    file.write_text(f'{text[: start.index]}"{value}"{text[end.index :]}', "utf-8")
-
-
 def list_image(file: Path, name: str, image: str) -> None:
-    """Add an image to those that Artifact Hub scans."""
+    """Add an image to those that Artifact Hub scans. The templates read this list too."""
     images = [*listed_images(file), {"name": name, "image": image}]
 
     metadata = yamlio.load(yamlio.read_text(file))
@@ -64,7 +44,6 @@ def fill_in_registry(file: Path, registry: str) -> None:
     text = yamlio.read_text(file)
     if "oci://REGISTRY/" not in text:
         raise InputError(f"{file}: no command has oci://REGISTRY/: update pin_image.py")
-    text = text.replace(" --set workerDefaults.image.registry=REGISTRY", "")
     file.write_text(re.sub(r"\bREGISTRY\b", registry, text), "utf-8")
 
 

@@ -55,6 +55,8 @@ def schema(chart: Path) -> str:
         for (node, field), contents in _wanted_fields(chart, root).items()
         # Skip a field if the values that share its definition disagree, as image defaults do.
         if all(content == contents[0] for content in contents)
+        # A null means that the value has no default.
+        and contents[0] is not None
     ]
     for start, end, new in sorted(edits, reverse=True):
         text = text[:start] + new + text[end:]
@@ -87,7 +89,7 @@ def _wanted_fields(chart: Path, root: yaml.Node) -> dict[tuple[yaml.Node, str], 
         wanted[_owner(root, node, "description"), "description"].append(description)
 
         default = reduce(getitem, key.split("."), values)
-        if default is not None and not _properties(root, node):
+        if not _properties(root, node):
             wanted[_owner(root, node, "default"), "default"].append(default)
     return wanted
 

@@ -30,6 +30,12 @@ Usage: {root, role, overrides}
     {{- end -}}
   {{- end -}}
 
+  {{- /* Only a null registry asks for the published image. An empty one means "no registry". */ -}}
+  {{- $image := $defaults.image -}}
+  {{- if and (eq $image.repository "rabbitmq-workers") (kindIs "invalid" $image.registry) -}}
+    {{- include "rabbitmq-workers.worker.usePublishedImage" (dict "root" .root "image" $image) -}}
+  {{- end -}}
+
   {{- /*
   A worker with its own repository inherits nothing of the default image. An inherited digest would
   select the default image, whatever the repository is.
@@ -75,6 +81,26 @@ Usage: {root, role, overrides}
   {{- $values := mergeOverwrite $defaults $overrides -}}
   {{- include "rabbitmq-workers.dropNulls" $values -}}
   {{- $_ := set . "componentValues" $values -}}
+{{- end -}}
+
+{{/*
+Fills in the registry and the digest of the worker image that Chart.yaml lists. The release workflow
+adds that entry, so a clone has none. In values.yaml, the two would be merged into a user's own
+image, and a copy of the defaults would keep the old digest after an upgrade.
+Usage: dict "root" $ "image" IMAGE
+*/}}
+{{- define "rabbitmq-workers.worker.usePublishedImage" -}}
+  {{- $image := .image -}}
+  {{- range index .root.Chart.Annotations "artifacthub.io/images" | fromYamlArray -}}
+    {{- if eq .name "rabbitmq-workers" -}}
+      {{- $_ := set $image "registry" (dir .image) -}}
+
+      {{- /* Our digest would override the user's tag, and an image that was loaded by hand may lack it. */ -}}
+      {{- if not (or $image.tag $image.digest (eq $image.pullPolicy "Never")) -}}
+        {{- $_ := set $image "digest" (splitList "@" .image | last) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*

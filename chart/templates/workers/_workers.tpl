@@ -25,8 +25,8 @@
   {{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
 
   {{- /*
-  In a git checkout, the default image is a placeholder without a registry: only publishing the
-  chart fills that in. Workers with the placeholder start from the Python image.
+  In a clone, or with `registry: ""`, the default image is a placeholder without a registry. Workers
+  with the placeholder start from the Python image.
   */ -}}
   {{- $hasOnlyRepository := not (or $image.registry $image.tag $image.digest) -}}
   {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") $hasOnlyRepository -}}
@@ -92,8 +92,8 @@ Usage: root
 {{- end -}}
 
 {{/*
-Prints an error message if nodes can't pull the image of workerDefaults. That happens in a git
-checkout, if the user sets a tag or digest but no registry.
+Prints an error message if nodes can't pull the image of workerDefaults. That happens if the name
+has neither a registry nor a path, for example if the user of a clone sets only a tag.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.missingImage" -}}

@@ -38,9 +38,9 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return chart
 
 
-def worker_images(chart: Path, image: dict[str, str]) -> set[str]:
-    """Render with `workerDefaults.image`, and return the images outside docker.io/library."""
-    manifests = str(render(Chart.load(chart), {"workerDefaults": {"image": image}}))
+def worker_images(chart: Path) -> set[str]:
+    """Return the default images outside docker.io/library."""
+    manifests = str(render(Chart.load(chart)))
     images = re.findall(r' image: "(.*)"', manifests)
     return {image for image in images if not image.startswith("docker.io/library/")}
 
@@ -73,7 +73,7 @@ def test_pinned_packages_are_enough_to_build_the_wheels_and_package_the_chart(
 
 
 def test_published_chart_pulls_the_published_image_by_digest(published: Path) -> None:
-    assert worker_images(published, {}) == {IMAGE}
+    assert worker_images(published) == {IMAGE}
     readme = (published / "README.md").read_text()
     assert f"oci://{REGISTRY}/charts/rabbitmq-workers --wait" in readme
 
@@ -89,11 +89,8 @@ def test_published_chart_mounts_a_users_code_into_the_published_image(published:
     assert {it["image"] for it in pod["initContainers"] + pod["containers"]} == {IMAGE}
 
 
-def test_pinning_changes_only_two_lines_of_the_values(published: Path) -> None:
-    before = (ROOT / "chart/values.yaml").read_text().splitlines()
-    after = (published / "values.yaml").read_text().splitlines()
-    changed = [new.strip() for old, new in zip(before, after, strict=True) if old != new]
-    assert changed == [f'registry: "{REGISTRY}"', f'digest: "{DIGEST}"']
+def test_pinning_leaves_the_values_alone(published: Path) -> None:
+    assert (published / "values.yaml").read_text() == (ROOT / "chart/values.yaml").read_text()
 
 
 def test_published_chart_lists_the_worker_image_for_artifact_hub(published: Path) -> None:
@@ -104,35 +101,9 @@ def test_published_chart_lists_the_worker_image_for_artifact_hub(published: Path
 
 
 @pytest.mark.parametrize(
-    ("image", "expected"),
-    [
-        ({"tag": "v1"}, f"{REGISTRY}/rabbitmq-workers:v1"),
-        (
-            {"tag": "v1", "digest": "sha256:" + "cd" * 32},
-            f"{REGISTRY}/rabbitmq-workers:v1@sha256:{'cd' * 32}",
-        ),
-        ({"registry": "my.io", "tag": VERSION}, f"my.io/rabbitmq-workers:{VERSION}"),
-        ({"repository": "app"}, f"{REGISTRY}/app:{VERSION}"),
-        ({"registry": "", "pullPolicy": "Never"}, f"rabbitmq-workers:{VERSION}"),
-        ({"registry": "mirror.example.com"}, IMAGE.replace(REGISTRY, "mirror.example.com")),
-    ],
-)
-def test_published_digest_does_not_override_the_tag_of_another_image(
-    published: Path, image: dict[str, str], expected: str
-) -> None:
-    assert worker_images(published, image) == {expected}
-
-
-@pytest.mark.parametrize(
     ("file", "old", "new", "error"),
     [
-        (
-            "values.yaml",
-            "\nworkerDefaults:\n",
-            "\nrenamed:\n",
-            "workerDefaults.image.registry is missing",
-        ),
-        ("values.yaml", ' registry: ""', " registry: mine", 'registry is mine, expected ""'),
+        ("values.yaml", " registry: null", " registry: mine", "no pod runs"),
         ("values.yaml", "repository: rabbitmq-workers", "repository: other", "no pod runs"),
         ("Chart.yaml", "library/python:", "library/ruby:", "lacks docker.io/library/python:"),
         ("README.md", "oci://REGISTRY", "oci://HOST", "no command has oci://REGISTRY/"),
