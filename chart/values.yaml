@@ -925,8 +925,8 @@ monitoring:
     # `namespace` and `release` labels.
     alertLabels: {}
     # -- The URL of the page that explains the alerts. Each alert links to this page, with the
-    # alert's name as the anchor.
-    runbookUrl: docs/operations/alerts.md
+    # alert's name as the anchor. If empty, the alerts link to docs/operations/alerts.md.
+    runbookUrl: ""
     # -- Changes to single alerts, by name, such as {RabbitMQDeadLetters: {severity: critical}}. You
     # can set `enabled`, `severity`, `for` and `threshold`.
     alerts: {}

@@ -109,6 +109,7 @@ jobs:
         run: python tools/scripts/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
       # Users of a published chart have no docs/ folder, so turn paths into links. Leave the
       # broker's scripts alone: a link that changes with every release would restart the brokers.
+      # In values.yaml and its schema, only comments and descriptions may have such paths.
       - name: Point the chart at the docs
         run: |
           docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs

@@ -5,6 +5,9 @@
 {{- $fullname := .facts.fullname -}}
 {{- $monitor := .Values.monitoring.serviceMonitor -}}
 
+{{- /* The release workflow turns this path into a link, which a copy of values.yaml must not keep. */ -}}
+{{- $runbookUrl := $rule.runbookUrl | default "docs/operations/alerts.md" -}}
+
 {{- /* The label matchers that select this release's metrics. */ -}}
 {{- $selectors := $rule.selectors -}}
 {{- $broker := or $selectors.broker (printf `namespace=%q,service=%q` $namespace .facts.broker) -}}
@@ -115,7 +118,7 @@ spec:
           annotations:
             summary: {{ quote .summary }}
             description: {{ quote .description }}
-            runbook_url: {{ printf "%s#%s" $rule.runbookUrl (lower .alert) | quote }}
+            runbook_url: {{ printf "%s#%s" $runbookUrl (lower .alert) | quote }}
         {{- end }}
     {{- end }}
     {{- end }}

@@ -116,8 +116,8 @@ def test_value_of_another_shape_or_place_is_refused_with_a_hint(errors_of: Error
         "producer.role=consumer": "only an entry of `workers` has a role",
         "queueDefaults.vhost=shop": "each entry of `queues`",
         "service.type=LoadBalancer": "if it is for RabbitMQ",
-        "volumePermissions=true": "#the-broker-cant-write-to-its-volume",
-        "broker.volumePermissions=true": "#the-broker-cant-write-to-its-volume",
+        "volumePermissions=true": "search the Troubleshooting page",
+        "broker.volumePermissions=true": "search the Troubleshooting page",
     }
 
     errors = errors_of(list(hints))

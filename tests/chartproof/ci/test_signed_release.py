@@ -57,7 +57,7 @@ def test_release_verifies_and_installs_as_documented_until_it_is_tampered_with(
 
     docs = f"https://github.com/OWNER/REPO/blob/rabbitmq-workers-{VERSION}/docs"
     values = [str(HELM4.path()), "show", "values", f"oci://{by_digest}", "--plain-http"]
-    assert f"runbookUrl: {docs}/operations/alerts.md" in subprocess.check_output(values, text=True)
+    assert f"link to {docs}/operations/alerts.md" in subprocess.check_output(values, text=True)
     assert f"{docs}/getting-started/install.md" in readme
     for name in ("templates/NOTES.txt", "charts/runtime/admin/common/findings.py"):
         text = (job.checkout / "chart" / name).read_text()
