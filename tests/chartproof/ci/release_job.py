@@ -14,7 +14,7 @@ from typing import Any
 import httpx
 
 from chartproof import yamlio
-from tests.support.clones import git
+from tests.support.clones import commit, git
 from tests.support.tools import BUILDX, COSIGN
 
 ROOT = Path(__file__).parents[3]
@@ -33,6 +33,38 @@ def run_step(name: str, folder: Path, **variables: str) -> subprocess.CompletedP
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     env = {**os.environ, "PATH": path, **variables}
     return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, timeout=600)
+
+
+def commit_sources(checkout: Path) -> None:
+    """Create a git repository with the files that the release job reads."""
+    ignored = shutil.ignore_patterns("__pycache__", "__snapshots__")
+    for name in ("chart", ".github", "tools/scripts"):
+        shutil.copytree(ROOT / name, checkout / name, ignore=ignored)
+    shutil.copy(ROOT / "CHANGELOG.md", checkout)
+    commit(checkout, "Release")
+
+
+def package_release(checkout: Path, registry: str, digest: str, version: str = VERSION) -> Path:
+    """Package the chart with the workflow's own steps, in a new folder. Return the archive.
+
+    `registry` and `digest` stand in for the result of the image's build.
+    """
+    commit_sources(checkout)
+    metadata = checkout / "chart/Chart.yaml"
+    metadata.write_text(metadata.read_text().replace(f"version: {VERSION}", f"version: {version}"))
+
+    variables = {
+        "REGISTRY": registry,
+        "IMAGE": f"{registry}/rabbitmq-workers@{digest}",
+        "GITHUB_REF_NAME": f"rabbitmq-workers-{version}",
+        "GITHUB_REPOSITORY": "acme/mq",
+        "GITHUB_SERVER_URL": "https://example.com",
+    }
+    names = list(STEPS)
+    for name in names[names.index("Choose the image") + 1 : names.index("Package the chart") + 1]:
+        result = run_step(name, checkout, **variables)
+        assert result.returncode == 0, f"{name}: {result.stdout}{result.stderr}"
+    return checkout / f"dist/rabbitmq-workers-{version}.tgz"
 
 
 def write_script(file: Path, command: str) -> None:
@@ -148,7 +180,7 @@ class ReleaseJob:
             "COSIGN_PASSWORD": "",
         }
         self._install_programs()
-        self._commit_sources()
+        commit_sources(self.checkout)
 
     def run(self, stop_before: str = "Create the GitHub release", **variables: str) -> str | None:
         """Run the job on a clean checkout. Return the failed step's name and output, or None."""
@@ -179,12 +211,3 @@ class ReleaseJob:
         command = [str(COSIGN.path()), "generate-key-pair"]
         env = os.environ | self.variables
         subprocess.run(command, cwd=self.folder, env=env, capture_output=True, check=True)
-
-    def _commit_sources(self) -> None:
-        ignored = shutil.ignore_patterns("__pycache__", "__snapshots__")
-        for name in ("chart", ".github", "tools/scripts"):
-            shutil.copytree(ROOT / name, self.checkout / name, ignore=ignored)
-        shutil.copy(ROOT / "CHANGELOG.md", self.checkout)
-        git(self.checkout, "init", "--quiet")
-        git(self.checkout, "add", ".")
-        git(self.checkout, "commit", "--quiet", "--message", "Release")
