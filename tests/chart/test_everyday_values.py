@@ -355,3 +355,27 @@ def test_broker_with_an_existing_claim_or_no_persistence_claims_no_volume(
 
     assert "volumeClaimTemplates" not in release.get("StatefulSet", "broker").body["spec"]
     assert {"name": "data", **volume} in pod_spec(release, "broker")["volumes"]
+
+
+def test_each_component_gets_its_own_node_affinity(render: Render) -> None:
+    def in_pool(pool: str) -> dict[str, Any]:
+        term = {"matchExpressions": [{"key": "pool", "operator": "In", "values": [pool]}]}
+        required = {"nodeSelectorTerms": [term]}
+        return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
+
+    release = render(each_with("affinity", {name: in_pool(name) for name in COMPONENTS}))
+
+    for name in COMPONENTS:
+        assert pod_spec(release, name)["affinity"] == in_pool(name), name
+    assert pod_spec(release, "reconciler")["affinity"] == in_pool("broker")
+
+
+@pytest.mark.parametrize(("tls", "listener"), [(False, "amqp"), (True, "amqps")])
+def test_brokers_service_has_the_given_node_ports(render: Render, tls: bool, listener: str) -> None:
+    given = {listener: 30671}
+    service = {"type": "NodePort", "nodePorts": given}
+
+    release = render({"broker": {"tls": {"enabled": tls}, "service": service}})
+
+    ports = [port for each in release.of_kind("Service") for port in each.body["spec"]["ports"]]
+    assert {port["name"]: port["nodePort"] for port in ports if "nodePort" in port} == given

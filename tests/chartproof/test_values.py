@@ -62,6 +62,16 @@ def test_set_over_a_file_matches_the_helm_cli(base: Path, expression: str) -> No
     assert actual == helm_output
 
 
+def test_later_file_merges_maps_at_every_depth_and_replaces_lists(base: Path) -> None:
+    later = base.with_name("later.yaml")
+    later.write_text("map: {b: {d: 3}}\nlist: [only]\n")
+
+    values = load_values([base, later])
+
+    assert values["map"] == {"a": 1, "b": {"c": 2, "d": 3}}
+    assert (values["kept"], values["list"]) == ("file", ["only"])
+
+
 KEYS = st.from_regex(r"[a-z]([a-z0-9_-]|\\[.,=\[]){0,3}", fullmatch=True)
 STEPS = st.lists(
     st.one_of(KEYS.map(".{}".format), st.integers(0, 3).map("[{}]".format)), max_size=3
