@@ -356,11 +356,12 @@ def test_every_client_verifies_the_configured_server_name(render: Render) -> Non
         assert {"name": "MANAGEMENT_SERVER_NAME", "value": "rabbit.example.com"} in env
     endpoints = release.get("ServiceMonitor", "broker").body["spec"]["endpoints"]
     assert {each["tlsConfig"]["serverName"] for each in endpoints} == {"rabbit.example.com"}
+    assert "expect the name rabbit.example.com in the broker's certificate" in release.notes
 
 
 def test_server_name_is_ignored_without_tls(render: Render) -> None:
     release = render({"broker": {"tls": {"serverName": "rabbit.example.com"}}})
-    assert "rabbit.example.com" not in str(release)
+    assert "rabbit.example.com" not in f"{release}{release.notes}"
 
 
 def test_users_secret_has_the_amqps_url(render: Render) -> None:
