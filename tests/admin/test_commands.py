@@ -69,8 +69,9 @@ def test_empty_leftover_is_listed_by_doctor_but_not_by_wait(
     wait_until(lambda: "empty" in deployment.pod.status().findings[0].message, 30)
 
     assert deployment.pod.run("wait") == (0, "The broker matches the values.\n")
-    lines = [finding.lines()[0] for finding in doctor(deployment, monkeypatch).findings]
-    assert "note: queue jobs: no longer in the values, and empty" in lines
+    steps = {each.lines()[0]: each.lines()[-1] for each in doctor(deployment, monkeypatch).findings}
+    step = steps["note: queue jobs: no longer in the values, and empty"]
+    assert "If it is still in use, add it to the values again. Otherwise, delete it: " in step
 
 
 def test_wait_abbreviates_many_warnings_and_doctor_lists_all(

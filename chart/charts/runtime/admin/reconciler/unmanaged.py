@@ -58,7 +58,8 @@ def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -
 
 def _leftover_finding(key: Key, contents: Counts, command: str) -> Finding:
     if all(count == 0 for count in contents.values()):
-        step = f"To delete it: {command}"
+        # A queue in use is often empty, and can get messages before the user runs the command.
+        step = f"If it is still in use, add it to the values again. Otherwise, delete it: {command}"
         return Finding("note", LEFTOVER, str(key), "no longer in the values, and empty", step)
 
     message = f"no longer in the values, and {_describe_contents(key, contents)}"
