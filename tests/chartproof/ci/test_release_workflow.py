@@ -46,12 +46,12 @@ def worker_images(chart: Path) -> set[str]:
 
 
 def test_tag_must_match_the_versions_of_chart_and_wheels(tmp_path: Path) -> None:
-    github = {"GITHUB_ENV": str(tmp_path / "env"), "GITHUB_REPOSITORY": "Owner/Repo"}
+    github = {"GITHUB_ENV": str(tmp_path / "env"), "GITHUB_REPOSITORY": "Acme/Shop"}
     wrong = run_step("Check the version", ROOT, GITHUB_REF_NAME="rabbitmq-workers-0.0.1", **github)
     right = run_step("Check the version", ROOT, GITHUB_REF_NAME=TAG, **github)
     assert (wrong.returncode, right.returncode) == (1, 0), right.stdout
     assert f"chart/Chart.yaml has version {VERSION}, expected 0.0.1" in wrong.stdout
-    assert (tmp_path / "env").read_text() == f"VERSION={VERSION}\nREGISTRY=ghcr.io/owner/repo\n"
+    assert (tmp_path / "env").read_text() == f"VERSION={VERSION}\nREGISTRY=ghcr.io/acme/shop\n"
 
 
 @pytest.mark.slow
@@ -128,12 +128,12 @@ def test_pinning_fails_if_the_build_reported_no_digest(tmp_path: Path) -> None:
 
 def test_released_chart_names_its_repository(tmp_path: Path) -> None:
     chart = copy_chart(tmp_path)
-    github = {"GITHUB_SERVER_URL": "https://example.com", "GITHUB_REPOSITORY": "Owner/Repo"}
+    github = {"GITHUB_SERVER_URL": "https://example.com", "GITHUB_REPOSITORY": "Acme/Shop"}
 
     run_step("Point the chart at the repository", tmp_path, **github).check_returncode()
 
     metadata = Chart.load(chart).metadata
-    assert metadata["sources"] == [metadata["home"]] == ["https://example.com/Owner/Repo"]
+    assert metadata["sources"] == [metadata["home"]] == ["https://example.com/Acme/Shop"]
 
 
 def test_release_notes_are_the_versions_changelog_section(tmp_path: Path) -> None:
