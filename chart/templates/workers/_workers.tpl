@@ -109,7 +109,7 @@ Usage: root
     {{- cat
           (printf "workerDefaults.image.registry is empty, so nodes cannot pull %s: set that value," .)
           "or load the image onto every node and set workerDefaults.image.pullPolicy to Never,"
-          "or remove workerDefaults.image to run without one" -}}
+          "or remove workerDefaults.image to use the default image" -}}
   {{- end -}}
 {{- end -}}
 

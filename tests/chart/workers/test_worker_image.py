@@ -6,12 +6,14 @@ import shutil
 from pathlib import Path
 
 import pytest
+import yaml
 
 from chartproof import Chart, Release, RenderOptions, load_values
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
+from tests.support.guide import read_files
 
 ADVICE = "workerDefaults.image.registry is empty"
 TAG = "workerDefaults.image.tag=v1"
@@ -123,3 +125,17 @@ def test_build_metadata_that_flux_appends_changes_no_pod_and_fits_the_labels(
     assert dict(pod_specs(release)) == dict(pod_specs(render_chart(chart, values)))
     labels = release.get("StatefulSet", "broker").body["metadata"]["labels"]
     assert len(labels["helm.sh/chart"]) <= 63
+
+
+@pytest.mark.parametrize(
+    "name",
+    [{"registry": "harbor.example", "repository": "shop"}, {"repository": "harbor.example/shop"}],
+    ids=["with a registry", "full name"],
+)
+def test_guides_migration_runs_the_workers_image(render: Render, name: dict[str, str]) -> None:
+    values = yaml.safe_load(read_files("guides/workers/web-app.md")["values-migrate.yaml"])
+    values["workerDefaults"]["image"] = {**name, "tag": "v1"}
+
+    own = {image for image in images(render(values)) if "/library/" not in image}
+
+    assert own == {"harbor.example/shop:v1"}
