@@ -1,6 +1,6 @@
 # Publishes a tag, see "Release" in CONTRIBUTING.md:
-#   worker image  ghcr.io/OWNER/REPO/rabbitmq-workers:VERSION
-#   chart         oci://ghcr.io/OWNER/REPO/charts/rabbitmq-workers
+#   worker image  ghcr.io/owner/repo/rabbitmq-workers:VERSION
+#   chart         oci://ghcr.io/owner/repo/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry
 # The image and the chart are signed, see docs/guides/chart/verify.md. To finish a failed release, rerun it.
 name: release

@@ -116,7 +116,8 @@ class Index:
     def _unreachable(self, reason: object) -> InstallError:
         return InstallError(
             f"cannot reach the package index {self.url} ({reason}): allow egress to it, set "
-            "workerDefaults.packageIndex.url to an index that pods can reach, or use a worker image"
+            "workerDefaults.packageIndex.url to an index that pods can reach, "
+            "or build an image with your packages"
         )
 
     def redact(self, text: str) -> str:
@@ -255,7 +256,8 @@ def explain(output: str, subject: str, index: Index) -> str:
     errors = re.findall(r"^(?:ERROR|error): (.*)", output, re.M) or output.splitlines()[-1:]
     reason = "".join(errors[:1])[:400]
     advice = "correct that file" if subject == REQUIREMENTS else "check workerDefaults.packageIndex"
-    return f"pip cannot install {subject} ({reason}): {advice}, or use a worker image"
+    problem = f"pip cannot install {subject} ({reason})"
+    return f"{problem}: {advice}, or build an image with your packages"
 
 
 def _explain_missing(requirement: str, project: str, subject: str, index: Index) -> str:
