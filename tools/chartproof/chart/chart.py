@@ -13,12 +13,12 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import load_case, load_cases
+from chartproof.chart.config.file import load_case, load_cases, published_chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
-from chartproof.chart.source.downloads import describe_outdated
+from chartproof.chart.source.downloads import describe_outdated, find_archive
 from chartproof.chart.templates.includes import Includes
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values import parse
@@ -54,13 +54,17 @@ class Chart:
     """The external references that were removed from each schema, by the schema's file name."""
     extra_crds: tuple[str, ...] = field(default=(), repr=False)
     """YAML documents with CRDs that the cluster has, but the chart doesn't install."""
+    download: Path | None = field(default=None, repr=False, compare=False)
+    """The .tgz in charts/ that this chart came from, if `path` is a values folder. Else None."""
 
     @classmethod
     def load(cls, path: Path, *, allow_outdated: bool = False) -> Chart:
         """Load a chart folder or .tgz. Raises InputError if it is missing or invalid.
 
-        Unless `allow_outdated` is set, a folder is also invalid if a downloaded subchart has
-        another version than Chart.lock or Chart.yaml asks for.
+        A folder is also invalid if a downloaded subchart has another version than Chart.lock or
+        Chart.yaml asks for. For a values folder, whose chartproof.yaml has the key `chart`, the
+        result is the published chart, with the folder's cases. With `allow_outdated`, the result
+        is always the folder itself, whatever is in its charts/.
 
         External schema references are never fetched: see `values_schema.strip_external_refs`.
         """
@@ -70,7 +74,8 @@ class Chart:
             if source and not allow_outdated:
                 _check_downloads(source)
             archive = source.archive if source else helm_sdk.pack(path)
-            return _remove_external_refs(cls(path, archive, helm_sdk.metadata(archive), source))
+            chart = cls(path, archive, helm_sdk.metadata(archive), source)
+            return _remove_external_refs(chart if allow_outdated else _chart_to_render(chart))
         except helm_sdk.SdkError as error:
             raise InputError(f"{path}: {error}") from error
 
@@ -164,6 +169,8 @@ class Chart:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
         folder, source = self.path, self.source
         parts = self.stored(name).split("/")[1:]
+        if self.download:  # As for a subchart's archive, the path has no version in it.
+            return folder.joinpath("charts", self.name, *parts)
 
         while source and len(parts) > 2 and parts[0] == "charts":
             source = source.dependencies.get(parts[1])
@@ -179,14 +186,19 @@ class Chart:
 
     @cached_property
     def local_charts(self) -> list[str]:
-        """Helm's names for the folders of the chart and of its `file://` and unpacked subcharts."""
+        """Helm's names for the folders of the chart and of its `file://` and unpacked subcharts.
+
+        Every other chart in the archive was downloaded. So the list is empty for a values folder.
+        """
+        if self.download:
+            return []
         return [*dict.fromkeys(_local_folders(self.name, self.source))]
 
     @contextmanager
     def on_disk(self) -> Iterator[Path]:
         """Yield a path for Helm to read: the chart's .tgz, or a temporary copy of its folder."""
         if self.source is None:
-            yield self.path
+            yield self.download or self.path
             return
         with loader.staged(self.source.files) as folder:
             yield folder
@@ -245,6 +257,30 @@ class Chart:
     def case(self, name: str) -> Case:
         """Return a case by name. Raises InputError if it doesn't exist."""
         return load_case(self.path, name)
+
+
+def _chart_to_render(chart: Chart) -> Chart:
+    """Return the published chart if `chart` is a values folder, and otherwise `chart` itself."""
+    is_library = chart.metadata.get("type") == "library"
+    try:
+        setting = published_chart(chart.path)
+    except InputError:
+        if is_library:
+            raise
+        return chart  # An ordinary chart needs valid settings only for its cases.
+
+    if not (setting and chart.source):
+        return chart
+    if not is_library:
+        raise setting.error(
+            f"needs the line `type: library` in {chart.path / 'Chart.yaml'}."
+            " Without that line, Helm would install this folder and ignore your values"
+        )
+
+    download = find_archive(chart.source, setting)
+    archive = helm_sdk.pack(download)
+    # Settings are read from `path`, so the published chart's own masks and cases have no effect.
+    return Chart(chart.path, archive, helm_sdk.metadata(archive), download=download)
 
 
 def _check_downloads(source: loader.Source) -> None:

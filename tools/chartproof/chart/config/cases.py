@@ -47,7 +47,8 @@ class Case:
     `excluded_templates`.
 
     `is_environment` marks a case that was found by a file pattern, such as `values-*.yaml`. `home`
-    is then the matching file, and the other settings are shared by all environments.
+    is then the matching file, and the other settings are shared by all environments. In a
+    values folder, every case counts as an environment, because any case may have real passwords.
 
     Example:
         >>> Case("large", inline={"replicas": 2}, sets=("replicas=3",)).values

@@ -20,7 +20,7 @@ DEFAULTS = "defaults"
 NO_VALUES = "no-values"
 """That case's name if the chart has a case called `default`, which `defaults` would resemble."""
 
-_SECTIONS = ("cases", "defaults", "environments", "masks", "snapshots", "waivers")
+_SECTIONS = ("cases", "chart", "defaults", "environments", "masks", "snapshots", "waivers")
 _SHARED_SECTIONS = ("defaults", "environments", "exclude", "masks", "snapshots", "waivers")
 _DEFAULT_KEYS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE_KEYS = (*SETTINGS, "matrix")
@@ -58,12 +58,26 @@ def _read_sections(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
     return Node.read(file).fields(known) if file else {}
 
 
+def published_chart(folder: Path) -> Node | None:
+    """Return the setting `chart`, or None if `folder` is an ordinary chart.
+
+    The setting makes `folder` a values folder, which holds only values for one published chart.
+    Raises InputError with the file, line and YAML path.
+    """
+    return sections(folder).get("chart")
+
+
 def base_case(folder: Path, name: str = DEFAULTS) -> Case:
     """Return a case with only the `defaults` and `masks` of the repository and the chart.
 
+    In a values folder, the case also has values.yaml, which isn't part of the rendered chart.
     Raises InputError with the file, line and YAML path.
     """
     case = Case(name)
+    if published_chart(folder):
+        values = Workspace(folder).find(folder / "values.yaml")
+        case = Case(name, (values,) if values else (), is_environment=True)
+
     for fields in (shared_sections(folder), sections(folder)):
         if "defaults" in fields:
             case = apply(case, fields["defaults"].fields(_DEFAULT_KEYS))
@@ -93,7 +107,7 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     base = base_case(folder)
     entries = fields["cases"].entries() if "cases" in fields else {}
     known = {
-        name: replace(base, name=name, files=case.files, home=case.home)
+        name: replace(base, name=name, files=(*base.files, *case.files), home=case.home)
         for name, case in ci_cases(folder).items()
     }
 
@@ -127,8 +141,14 @@ def load_cases(folder: Path) -> list[Case]:
 
 
 def all_cases(folder: Path) -> list[Case]:
-    """Return the cases that every command checks, the defaults first. Raises InputError."""
+    """Return the cases that every command checks, the defaults first. Raises InputError.
+
+    A values folder with environments has no case for the defaults, because nobody deploys them.
+    """
     cases = cases_by_name(folder)
+    if published_chart(folder) and any(not case.expected_failure for case in cases.values()):
+        return [*cases.values()]
+
     name = NO_VALUES if "default" in cases else DEFAULTS
     return [base_case(folder, "values.yaml" if name in cases else name), *cases.values()]
 

@@ -1,12 +1,16 @@
 """Compares the downloaded archives in charts/ with the versions that a chart asks for."""
 
+import shlex
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
+from chartproof.chart.config.node import Node
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source.loader import LOCAL, Source, is_copy_of
+from chartproof.errors import InputError
 from chartproof.paths import each
 
 
@@ -62,6 +66,34 @@ def describe_outdated(source: Source) -> Iterator[str]:
         yield f"{source.folder / 'charts'}: {problem}"
     for dependency in source.dependencies.values():
         yield from describe_outdated(dependency)
+
+
+def find_archive(source: Source, setting: Node) -> Path:
+    """Return the archive that a values folder's setting `chart` names. Raises InputError."""
+    name, charts = setting.string(), source.folder / "charts"
+    dependencies = [*locked_dependencies(source)]
+    names = [dependency["name"] for dependency in dependencies]
+    if names != [name]:
+        raise setting.error(
+            f"expected {name} to be the only dependency in {source.folder / 'Chart.yaml'},"
+            f" found {', '.join(names) or 'none'}"
+        )
+    if not dependencies[0].get("repository") or dependencies[0]["repository"].startswith(LOCAL):
+        raise setting.error(
+            f"expected a published chart. In {source.folder / 'Chart.yaml'}, set the repository"
+            f" of {name} to an address that starts with https:// or oci://"
+        )
+
+    command = f"`chartproof dependencies {shlex.quote(str(source.folder))}`"
+    copies = sorted({file.split("/")[1] for file in source.files if is_copy_of(name, file)})
+    if not copies:
+        raise InputError(f"{charts}: lacks {name}, which Chart.yaml depends on: run {command}")
+    if len(copies) > 1 or not copies[0].endswith(".tgz"):
+        raise InputError(
+            f"{charts}: expected one archive of {name}, found {' and '.join(copies)}."
+            f" Delete {charts}, and run {command}"
+        )
+    return charts / copies[0]
 
 
 def _match(constraints: set[str], versions: set[str]) -> bool:

@@ -5,7 +5,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.config.file import all_cases, environments_of, shared_sections
+from chartproof.chart.config.file import (
+    all_cases,
+    environments_of,
+    published_chart,
+    shared_sections,
+)
 from chartproof.chart.source.inputs import find_inputs, follow_links
 from chartproof.chart.source.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
@@ -36,7 +41,8 @@ def find_charts(paths: Sequence[Path]) -> list[Path]:
 def is_library(chart: Path) -> bool:
     """Return whether a folder is a library chart, which renders only inside other charts."""
     try:
-        return chart.is_dir() and read_metadata(chart).get("type") == "library"
+        has_type = chart.is_dir() and read_metadata(chart).get("type") == "library"
+        return has_type and not published_chart(chart)
     except InputError:
         return False  # `Chart.load` reports the error later
 

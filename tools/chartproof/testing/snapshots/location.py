@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from chartproof.chart.config.file import sections, shared_sections
+from chartproof.chart.config.file import published_chart, sections, shared_sections
 from chartproof.chart.config.node import Node
 from chartproof.errors import InputError
 from chartproof.workspace import Workspace, is_chart
@@ -54,6 +54,8 @@ def read_pins(chart: Path) -> Pins:
     if section := sections(chart).get("snapshots"):
         settings |= section.fields(_PINS)
     flags = {name: settings[key].flag() for key, name in _PINS.items() if key in settings}
+    # A team can't change how a published chart uses random functions.
+    flags.setdefault("random", published_chart(chart) is not None)
     return Pins(**flags)
 
 

@@ -50,12 +50,13 @@ class Suite:
         self.snapshots = snapshots
         self._start = start
 
-        defaults, *written = all_cases(folder)
-        self.cases = {case.name: with_secrets_masked(case) for case in written}
+        cases = [with_secrets_masked(case) for case in all_cases(folder)]
+        self.cases = {case.name: case for case in cases if case.home}
         self.defaults_name = DEFAULT
-        if DEFAULT in self.cases and _overrides(self.cases[DEFAULT], defaults):
-            self.defaults_name = defaults.name
-        self.cases.setdefault(self.defaults_name, replace(defaults, name=self.defaults_name))
+        if defaults := next((case for case in cases if not case.home), None):
+            if DEFAULT in self.cases and _overrides(self.cases[DEFAULT], defaults):
+                self.defaults_name = defaults.name
+            self.cases.setdefault(self.defaults_name, replace(defaults, name=self.defaults_name))
 
         self._pins = read_pins(folder)
         self._renders: dict[str, Texts] = {}
