@@ -102,9 +102,14 @@ def chart(pytestconfig: pytest.Config) -> Chart:
 
 @pytest.fixture
 def render(chart: Chart) -> Callable[..., Release]:
-    """A function that renders the chart: `render(values=None, options=None)`."""
+    """A function that renders the chart: `render(values=None, options=None)`.
+
+    In a values folder, `values` override the folder's values.yaml.
+    """
     from chartproof.chart.chart import Chart
+    from chartproof.chart.config.file import base_case
     from chartproof.chart.rendering.render import render
+    from chartproof.chart.values import merge
 
     if not isinstance(chart, Chart):
         found = type(chart).__name__
@@ -112,7 +117,11 @@ def render(chart: Chart) -> Callable[..., Release]:
             f"the fixture `chart` must return a chartproof.Chart, found {found}",
             pytrace=False,
         )
-    return partial(render, chart)
+    if not chart.download:
+        return partial(render, chart)
+
+    common = base_case(chart.path).values
+    return lambda values=None, options=None: render(chart, merge(common, values or {}), options)
 
 
 @pytest.fixture

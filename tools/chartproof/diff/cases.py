@@ -6,7 +6,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import all_cases
+from chartproof.chart.config.file import all_cases, base_case
 from chartproof.errors import InputError, nearest
 
 
@@ -50,7 +50,8 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
                 raise InputError(f"--case: neither chart has a case {name!r}{hint}")
         chosen = list(selection.names)
     elif selection.files or selection.sets:
-        return [Case("given values").with_values(selection.files, selection.sets)]
+        base = base_case(new.path, "given values") if new.download else Case("given values")
+        return [base.with_values(selection.files, selection.sets)]
     else:
         defaults = next(iter(new_cases))
         chosen = list(dict.fromkeys((defaults, *old_cases, *new_cases)))

@@ -106,8 +106,11 @@ class Verdict:
 
     @property
     def is_bump_enough(self) -> bool:
-        """Whether nothing changed, or the new version is higher and at least `needed`."""
-        if self.level is Level.NONE:
+        """Whether nothing changed, or the new version is higher and at least `needed`.
+
+        Always true for a values folder, whose owner can't choose the published chart's numbers.
+        """
+        if self.level is Level.NONE or self.new.download:
             return True
         old, new = Version.read(self.old.version), Version.read(self.new.version)
         if not (old and new and self.needed):
@@ -157,7 +160,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
 
     unreached: list[Lines] = []
     without_effect: list[Lines] = []
-    if selection.is_whole and _may_render_differently(old, new):
+    # For a values folder, no other values matter than those of its own cases.
+    if selection.is_whole and not new.download and _may_render_differently(old, new):
         extra_cases = ExtraCases(old, new, [*filter(is_readable, cases)])
         for extra in extra_cases.find():
             upgrade, changes = _compare_extra_case(old, new, extra)

@@ -73,6 +73,11 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
 def _judge_version(verdict: Verdict) -> str:
     old, new = verdict.old.version, verdict.new.version
     needed, suggested = verdict.needed, verdict.suggested
+    if verdict.new.download and verdict.level is Level.NONE:
+        return f"{new}: nothing changes in the chart. For changed values, run `chartproof test`"
+    if verdict.new.download:
+        return f"{new}: chosen by the chart's publisher, so the bump is not checked"
+
     if verdict.level is Level.NONE:
         scope = " in the chart" if verdict.changes else ""
         return f"{new}: nothing changes{scope}"

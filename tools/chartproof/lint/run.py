@@ -43,6 +43,8 @@ _HELM_SEVERITIES = {1: Severity.NOTE, 2: Severity.WARNING, 3: Severity.ERROR}
 _SLOW_CASE_CHECKS = ("immutable-field-carries-no-version",)
 _SLOW_CHART_CHECKS = ("name-fits-its-limits", "override-is-read", "value-is-read")
 """The rules whose `check` or `check_chart` renders cases again even if nothing is wrong."""
+_VALUES_FILE_CHECKS = ("override-is-read", "yaml-key-is-unique")
+"""The rules whose `check_chart` is about the cases' values, and not only the chart's source."""
 
 
 class Report(NamedTuple):
@@ -112,7 +114,7 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     findings += _check_chart(chart, regular, options)
 
     reached = None
-    if options.generates_cases and regular:
+    if options.generates_cases and regular and not chart.download:
         generated, reached, supplied = check_generated(chart, regular, findings)
         if supplied and len(regular) == 1:
             findings = [_ask_for_values(finding, regular[0].case, supplied) for finding in findings]
@@ -135,6 +137,11 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
 def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], options: LintOptions) -> list[Finding]:
     """Run the checks that look at the whole chart. A finding without cases applies to all."""
     for_helm = outcomes[:1] if options.is_quick else _cases_for_helm_lint(outcomes)
+    rules = _rules(options, slow=_SLOW_CHART_CHECKS)
+    if chart.download:  # Only its publisher could fix a finding about the chart's source.
+        for_helm = []
+        rules = [rule for rule in rules if rule.id in _VALUES_FILE_CHECKS]
+
     with chart.on_disk() as copy:
         by_helm = parallel_map(lambda outcome: list(_helm_lint(chart, copy, outcome)), for_helm)
 
@@ -143,7 +150,6 @@ def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], options: LintOption
         case.name: len(str(result)) for case, result in outcomes if isinstance(result, Release)
     }
     context = LintContext(with_fake_keys(chart), cases, sizes=sizes)
-    rules = _rules(options, slow=_SLOW_CHART_CHECKS)
     by_rules = parallel_map(lambda rule: list(rule.findings_of_chart(context)), rules)
 
     all_cases = tuple(case.name for case in cases)

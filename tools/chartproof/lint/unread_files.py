@@ -22,10 +22,9 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     These are files that git ignores but .helmignore doesn't, `file://` dependencies whose copy in
     charts/ may differ from their source, and environments that can't be checked.
     """
+    yield from unchecked_environments(chart)
     if chart.source is None:
         return
-
-    yield from unchecked_environments(chart)
 
     ignored = chart.source.ignored
     if ignored:
@@ -53,7 +52,7 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
 
 def unchecked_environments(chart: Chart) -> Iterator[Finding]:
     """Report encrypted environments, and patterns that match no file. Raises InputError."""
-    if chart.source is None:
+    if not (chart.source or chart.download):
         return
 
     environments = environments_of(chart.path)

@@ -14,8 +14,8 @@ from chartproof.lint.run import Report
 
 _ADVICE = (
     "Most checks need a case that renders the whole chart, so no waiver or baseline accepts this."
-    " Fix it, or put the values that the chart needs into ci/default-values.yaml"
 )
+_ADD_A_CASE = "Fix it, or put the values that the chart needs into ci/default-values.yaml"
 
 
 def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, list[Finding]]:
@@ -39,4 +39,7 @@ def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, 
         waived=[waived for waived in report.waived if waived.finding not in failures],
         reached=None,  # A count of reached branches would suggest that they were checked.
     )
-    return rest, [replace(failure, message=f"{failure.message}\n{_ADVICE}") for failure in failures]
+    # An extra case wouldn't repair the values that a team deploys.
+    are_deployed = all(case.is_environment for case in cases)
+    advice = _ADVICE if are_deployed else f"{_ADVICE} {_ADD_A_CASE}"
+    return rest, [replace(failure, message=f"{failure.message}\n{advice}") for failure in failures]

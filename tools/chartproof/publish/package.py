@@ -61,6 +61,12 @@ def package(
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
 
     loaded = Chart.load(chart)
+    if loaded.download:
+        raise InputError(
+            f"{chart}: has only values for {loaded.name}, so there is no chart to package."
+            f" To deploy the values, give Helm {loaded.download} and your values files"
+        )
+
     _check_dependencies(loaded)
     if not allow_dirty:
         _check_committed(chart)

@@ -5,8 +5,8 @@ from an older chart, and uses the default. The rule takes each key that values.y
 no template mentions, changes its value, and renders again. If no output changes, it names the key
 that was probably meant.
 
-It skips keys that hold a YAML anchor, and the values that environments share. In a file that other
-charts may read too, it reports only what looks like a typo.
+It skips keys that hold a YAML anchor. It also skips the values that environments share, except in a
+values folder. In a file that other charts may read too, it reports only what looks like a typo.
 """
 
 from collections.abc import Iterator, Mapping
@@ -53,7 +53,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
 
 def _sources(chart: Chart, case: Case) -> Iterator[_Source]:
     files = case.files
-    if case.is_environment:
+    if case.is_environment and not chart.download:
         files = tuple(file for file in files if file == case.home)
     elif case.inline or case.sets:
         yield _Source(load_values((), case.sets, case.inline), case.home)

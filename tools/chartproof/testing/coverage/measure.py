@@ -29,7 +29,8 @@ def measure(
         if library := by_real_path.get(chart.locate(f"{name}/Chart.yaml").parent.resolve()):
             folders[name] = library
 
-    reach = Reach(chart, branches_of(chart, folders))
+    # A values folder has no templates of its own.
+    reach = Reach(chart, [] if chart.download else branches_of(chart, folders))
     written = [case for case in cases if not _is_skipped(chart, case, cases)]
     if cases and not written:
         error = render_error(chart, cases[0].values, cases[0].options)
