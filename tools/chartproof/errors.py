@@ -13,6 +13,12 @@ from chartproof.terminal import sanitize
 SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|secret)[_-]?key)"  # noqa: S105
 """Matches the names of values that no message may show. Use it with re.IGNORECASE."""
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on macOS"
+VALUES_FOLDER_HINT = (
+    "To test your values of a published chart, put the values in a folder with two more files:\n"
+    "  Chart.yaml, with `type: library` and the published chart under `dependencies`\n"
+    "  chartproof.yaml, with the line `chart: NAME`, where NAME is the published chart's name\n"
+    "For an example, see docs/getting-started/test-your-values.md in chartproof's repository."
+)
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _MAX_TYPO_LENGTH_DIFFERENCE = 2
@@ -103,6 +109,15 @@ def user_errors() -> Iterator[None]:
     except OSError as error:
         message = f"{error.filename}: {error.strerror}" if error.filename else str(error)
         raise ChartproofError(message) from error
+
+
+def forgotten_chart_hint(library: Path) -> str:
+    """Return lines to add to a message about a library chart, or "" for a real library.
+
+    A library without templates is probably a values folder that lacks the setting `chart`.
+    """
+    is_real = library.is_file() or (library / "templates").is_dir()
+    return "" if is_real else f"\n{VALUES_FOLDER_HINT}"
 
 
 def nearest(name: str, known: Iterable[str]) -> str | None:

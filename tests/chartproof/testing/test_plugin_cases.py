@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from chartproof.errors import VALUES_FOLDER_HINT
 from tests.support.command_line import CHARTPROOF, runner
 from tests.support.project import SNAPSHOTS, node_ids, write
 
@@ -213,13 +214,13 @@ def test_command_runs_no_code_of_a_chart_outside_the_current_folder(
     assert not Path("harmed").exists()
 
 
-def test_invalid_command_input_is_reported_in_one_line(
+def test_invalid_command_input_is_reported_with_a_hint(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     test = runner(monkeypatch, capsys, "test")
     message = "chart/ci: no case 'gievn', did you mean given?\n"
     assert test("chart", "--case", "gievn") == (2, "", message)
-    assert test("chrat") == (2, "", "chrat: no such chart folder\n")
+    assert test("chrat") == (2, "", f"chrat: no such chart folder\n{VALUES_FOLDER_HINT}\n")
 
 
 @pytest.mark.slow

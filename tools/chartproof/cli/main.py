@@ -34,8 +34,9 @@ class _Command(TyperCommand):
             formatter.write_dl(self._arguments())
 
         options = [option for option in self.get_params(ctx) if isinstance(option, TyperOption)]
+        shown = [option for option in options if not option.hidden]
         with formatter.section("Options"):
-            formatter.write_dl([option.get_help_record(ctx) for option in options])
+            formatter.write_dl([option.get_help_record(ctx) for option in shown])
 
     def _arguments(self) -> list[tuple[str, str]]:
         arguments = (it for it in self.params if isinstance(it, TyperArgument))

@@ -10,7 +10,7 @@ import typer
 
 from chartproof import progress
 from chartproof.chart.source import repository
-from chartproof.errors import ChartproofError, InputError
+from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
 from chartproof.isolation import map_charts
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
@@ -82,6 +82,7 @@ def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | 
             raise InputError(
                 f"{libraries[0]}: a library chart renders only inside another chart, and no chart"
                 " of this repository depends on it by file://; add one that uses it"
+                + forgotten_chart_hint(libraries[0])
             )
 
     if changed_since:
@@ -95,7 +96,8 @@ def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | 
 
     for library in libraries:
         if not any(repository.depends_on(chart, library) for chart in charts):
-            echo(f"{library}: not checked, because no chart here uses this library", err=True)
+            hint = forgotten_chart_hint(library)
+            echo(f"{library}: not checked, because no chart here uses this library{hint}", err=True)
     return Selection(charts, is_single and not libraries, jobs, libraries)
 
 

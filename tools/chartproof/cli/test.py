@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
-from chartproof.errors import InputError
+from chartproof.errors import VALUES_FOLDER_HINT, InputError
 from chartproof.terminal import echo, pluralize, sanitize
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
@@ -18,6 +18,10 @@ Snapshots = Annotated[
     typer.Option(
         "--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/{chart}/snapshots."
     ),
+]
+# People try these options of `helm install`. They exist only so that the error can give advice.
+HelmOptions = Annotated[
+    list[str] | None, typer.Option("--values", "-f", "--repo", "--version", hidden=True)
 ]
 
 
@@ -28,12 +32,20 @@ def test(
     snapshots: Snapshots = None,
     changed_since: ChangedSince = None,
     jobs: Jobs = 1,
+    helm_options: HelmOptions = None,
 ) -> None:
     """Compare every case with its snapshots, as the pytest plugin does."""
     from chartproof.cli.selection import select
     from chartproof.testing.snapshots.location import CHART
     from chartproof.testing.snapshots.report import failures, summary
     from chartproof.testing.snapshots.run import run
+
+    if helm_options:
+        raise InputError(
+            "`chartproof test` has no option -f, --values, --repo or --version."
+            " It tests each file values-NAME.yaml next to Chart.yaml",
+            details=[VALUES_FOLDER_HINT],
+        )
 
     selection = select(charts, changed_since, jobs)
     if snapshots and CHART not in snapshots and not selection.is_single:

@@ -12,7 +12,7 @@ from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering import schema_errors, template_errors
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
-from chartproof.errors import ChartproofError, InputError
+from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
 
 # helm.sh/helm/v4 pkg/release/v1/util/kind_sorter.go
 INSTALL_ORDER = (
@@ -145,7 +145,8 @@ def _check_installable(chart: Chart, options: RenderOptions) -> None:
     helm_sdk.check_release_name(options.release)
 
     if chart.metadata.get("type") == "library":
-        raise InputError(f"{chart.path}: a library chart renders only inside another chart")
+        hint = forgotten_chart_hint(chart.path)
+        raise InputError(f"{chart.path}: a library chart renders only inside another chart{hint}")
     if chart.missing_dependencies:
         missing = ", ".join(chart.missing_dependencies)
         raise InputError(

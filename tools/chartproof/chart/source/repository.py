@@ -13,7 +13,7 @@ from chartproof.chart.config.file import (
 )
 from chartproof.chart.source.inputs import find_inputs, follow_links
 from chartproof.chart.source.loader import read_metadata
-from chartproof.errors import ChartproofError, InputError
+from chartproof.errors import VALUES_FOLDER_HINT, ChartproofError, InputError
 from chartproof.git import Git, find_clone, find_superproject
 from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
 
@@ -27,19 +27,25 @@ def find_charts(paths: Sequence[Path]) -> list[Path]:
     charts: dict[Path, Path] = {}
     for path in paths:
         if not path.exists():
-            raise InputError(f"{path}: no such chart folder")
+            raise InputError(f"{path}: no such chart folder", details=[VALUES_FOLDER_HINT])
 
         is_named = path.is_file() or is_chart(path)
         found = [path] if is_named else list(_search(path))
         if not found:
-            raise InputError(f"{path}: not a chart, it has no Chart.yaml, and none is below it")
+            raise InputError(
+                f"{path}: not a chart, it has no Chart.yaml, and none is below it",
+                details=[VALUES_FOLDER_HINT],
+            )
         for chart in found:
             charts.setdefault(chart.resolve(), chart)
     return [*charts.values()]
 
 
 def is_library(chart: Path) -> bool:
-    """Return whether a folder is a library chart, which renders only inside other charts."""
+    """Return whether a folder is a library chart, which renders only inside other charts.
+
+    A values folder has the same type in its Chart.yaml, but doesn't count.
+    """
     try:
         has_type = chart.is_dir() and read_metadata(chart).get("type") == "library"
         return has_type and not published_chart(chart)

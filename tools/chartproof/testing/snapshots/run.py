@@ -5,7 +5,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import check_chart_path
 from chartproof.chart.config.file import load_case
-from chartproof.errors import InputError
+from chartproof.errors import VALUES_FOLDER_HINT, InputError
 from chartproof.testing.snapshots.location import snapshot_folder
 from chartproof.testing.snapshots.report import Result
 from chartproof.testing.snapshots.suite import DEFAULT, Suite
@@ -20,7 +20,9 @@ def run(
     """
     check_chart_path(folder)
     if not folder.is_dir():
-        raise InputError(f"{folder}: expected a chart's folder, this is a file")
+        raise InputError(
+            f"{folder}: expected a chart's folder, this is a file", details=[VALUES_FOLDER_HINT]
+        )
 
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
