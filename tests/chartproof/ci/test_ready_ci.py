@@ -11,8 +11,11 @@ from pathlib import Path
 import pytest
 
 from tests.chartproof.ci.steps import CiRunner, Step, action_steps, gitlab_jobs
+from tests.support.archives import packed
 from tests.support.charts import CHARTS, helm_create
 from tests.support.clones import clone_project, commit, git
+from tests.support.files import write
+from tests.support.web_server import index, serving
 
 REPOSITORY = Path(__file__).parents[3]
 ACTION = REPOSITORY / "tools/ci/github/action.yml"
@@ -85,6 +88,35 @@ def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(runner: CiRunner, s
     ran = runner.run(Step("all", f"python -c {shlex.quote(COMMANDS)}"), runner.folder)
     assert ran.returncode == 0, ran.stderr
     assert ran.stdout.splitlines()[-1].startswith(str(runner.folder / "python"))
+
+    with serving() as site:
+        for version in ("1.0.0", "1.0.1"):
+            archive = packed(runner.folder, version=version, key=version)
+            site.pages[f"/{archive.name}"] = archive.read_bytes()
+        site.pages["/index.yaml"] = index({it: f"shop-{it}.tgz" for it in ("1.0.0", "1.0.1")})
+        check_values_folder(runner, site.url)
+
+
+def check_values_folder(runner: CiRunner, url: str) -> None:
+    """Check that both templates download a values folder's chart, and test that chart."""
+    team = runner.folder / "team"
+    chart_yaml = (
+        "apiVersion: v2\nname: ours\nversion: 0.1.0\ntype: library\n"
+        f"dependencies: [{{name: shop, version: 1.0.0, repository: '{url}'}}]\n"
+    )
+    write(team / "ours", {"Chart.yaml": chart_yaml, "chartproof.yaml": "chart: shop"})
+    runner.run(Step("prepare", "chartproof dependencies && chartproof test --update"), team)
+    shutil.rmtree(team / "ours/charts")
+    commit(team)
+
+    install, jobs = gitlab_jobs(TEMPLATE, {"CHARTPROOF": "chartproof"})
+    assert [runner.run(step, team).returncode for step in (install, *jobs.values())] == [0, 0, 0]
+
+    shutil.rmtree(team / "ours/charts")
+    write(team / "ours", {"Chart.yaml": chart_yaml.replace("1.0.0", "1.0.1")})
+    _, check = action_steps(ACTION, {"changed-since": "HEAD"})
+    assert runner.run(check, team).stdout.endswith("chartproof failed in: test\n")
+    assert "shop 1.0.0 → 1.0.1" in (runner.folder / "summary.md").read_text()
 
 
 @pytest.mark.parametrize(

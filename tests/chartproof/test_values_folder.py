@@ -1,0 +1,338 @@
+"""A values folder tests a team's values of a published chart, with every command."""
+
+import json
+import shutil
+from base64 import b64encode
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from chartproof import Chart, yamlio
+from chartproof.publish.package import package
+from tests.support.clones import REPOSITORY, commit
+from tests.support.command_line import Run
+from tests.support.files import write
+from tests.support.web_server import index, serving
+
+HERE = Path()
+SNAPSHOTS = Path("tests/shop/snapshots")
+HINT = "docs/getting-started/test-your-values.md"
+TEMPLATE = """\
+apiVersion: v1
+kind: Pod
+metadata: {name: web, annotations: {seed: x{{ randAlpha 9 }} }}
+spec:
+  containers:
+    - name: web
+      image: web:{{ .Chart.Version }}
+      args: [{{ .Values.color }}, {{ required "set a size" .Values.size }}]
+      securityContext: {privileged: {{ .Values.privileged }}}
+      {{- if .Values.debug }}
+      unknownField: {{ .Chart.Version }}
+      {{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: web}
+data: {password: {{ .Values.password | b64enc }}}
+"""
+PUBLISHERS_SETTINGS = """\
+masks:
+  - object: Pod/*
+    paths: [/spec/containers/web/image, /spec/containers/web/securityContext]
+"""
+DEFAULTS = {"color": "grey", "size": "", "password": "none", "debug": False, "unread": 1}
+VERSIONS = {
+    "1.0.0": {**DEFAULTS, "privileged": False},
+    "1.0.1": {**DEFAULTS, "privileged": True},
+}
+
+
+@pytest.fixture(scope="module")
+def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
+    """Serve two versions of the chart `web`, which ships masks, a case and an environment."""
+    folder = tmp_path_factory.mktemp("published")
+    with serving() as site:
+        for version, values in VERSIONS.items():
+            files = {
+                "Chart.yaml": f"apiVersion: v2\nname: web\nversion: {version}\n",
+                "values.yaml": json.dumps(values),
+                "templates/web.yaml": TEMPLATE,
+                "chartproof.yaml": PUBLISHERS_SETTINGS,
+                "ci/theirs-values.yaml": "size: any",
+                "values-example.yaml": "size: any",
+            }
+            write(folder / "web", files)
+            archive = package(folder / "web", folder).path
+            site.pages[f"/{archive.name}"] = archive.read_bytes()
+
+        site.pages["/index.yaml"] = index({it: f"web-{it}.tgz" for it in VERSIONS}, "web")
+        yield site.url
+
+
+@pytest.fixture(autouse=True)
+def shop(url: str, chartproof: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Work in a repository with the values folder `shop`, whose values.yaml alone can't render."""
+    monkeypatch.chdir(tmp_path)
+    files = {
+        ".gitignore": "charts/\n",
+        "shop/Chart.yaml": (
+            "apiVersion: v2\nname: shop\nversion: 0.1.0\ntype: library\n"
+            f"dependencies: [{{name: web, version: 1.0.0, repository: '{url}'}}]\n"
+        ),
+        "shop/chartproof.yaml": "chart: web\n",
+        "shop/values.yaml": "color: red\npassword: hunter2\n",
+        "shop/values-dev.yaml": "size: small\n",
+        "shop/values-prod.yaml": "size: large\ncolor: blue\n",
+    }
+    write(HERE, files)
+    commit(tmp_path)
+    assert chartproof("dependencies") == (0, "shop/charts/web-1.0.0.tgz\n", "")
+
+
+def edit(file: str, old: str, new: str) -> None:
+    text = Path("shop", file).read_text()
+    assert old in text
+    Path("shop", file).write_text(text.replace(old, new))
+
+
+def stored_args() -> dict[str, list[str]]:
+    """Return the color and the size in the snapshot of each case."""
+    pods = {file.parent.name: yamlio.load(file.read_text()) for file in SNAPSHOTS.glob("*/*pod*")}
+    return {case: pod["spec"]["containers"][0]["args"] for case, pod in pods.items()}
+
+
+def test_only_the_teams_environments_are_stored_each_over_values_yaml(chartproof: Run) -> None:
+    assert chartproof("test", "--update").code == 0
+
+    assert stored_args() == {"dev": ["red", "small"], "prod": ["blue", "large"]}
+    assert chartproof("test") == (0, "chartproof: 2 cases, 4 snapshots unchanged\n", "")
+
+
+def test_new_image_and_privileges_fail_although_the_chart_ships_masks(chartproof: Run) -> None:
+    assert chartproof("test", "--update").code == 0
+    edit("Chart.yaml", "1.0.0", "1.0.1")
+    assert chartproof("dependencies").code == 0
+    assert Chart.load(Path("shop")).files["web/chartproof.yaml"] == PUBLISHERS_SETTINGS
+
+    code, out, _ = chartproof("test")
+
+    lines = [" ".join(line.split()) for line in out.splitlines()]
+    assert code == 1
+    assert {"+ image: web:1.0.1", "+ privileged: true"} <= set(lines)
+    assert "shop/charts/web/templates/web.yaml:" in out
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        ("environments: {values: common.yaml}", {"dev": ["green", "small"]}),
+        ("cases: {dev: {values: [common.yaml, values-dev.yaml]}}", {"dev": ["green", "small"]}),
+        ("cases: {named: {values: {size: tiny}}}", {"named": ["red", "tiny"]}),
+        ("", {"extra": ["red", "huge"]}),
+    ],
+)
+def test_every_kind_of_case_has_values_yaml_and_masked_secrets(
+    chartproof: Run, settings: str, expected: dict[str, list[str]]
+) -> None:
+    files = {"common.yaml": "color: green\nsize: any", "ci/extra-values.yaml": "size: huge"}
+    write(Path("shop"), {**files, "chartproof.yaml": f"chart: web\n{settings}"})
+
+    assert chartproof("test", "--update").code == 0
+
+    assert expected.items() <= stored_args().items()
+    stored = "".join(file.read_text() for file in SNAPSHOTS.glob("*/*"))
+    assert b64encode(b"hunter2").decode() not in stored
+
+
+def test_folder_without_environments_stores_values_yaml_with_masks(chartproof: Run) -> None:
+    Path("shop/values-dev.yaml").unlink()
+    Path("shop/values-prod.yaml").replace("shop/values.yaml")
+
+    assert chartproof("test", "--update").code == 0
+
+    assert stored_args() == {"default": ["blue", "large"]}
+    assert "<masked>" in (SNAPSHOTS / "default/web-secret.yaml").read_text()
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "message"),
+    [
+        ("Chart.yaml", "1.0.0", "1.0.1", "has web 1.0.0, expected 1.0.1: run `chartproof depend"),
+        ("Chart.yaml", "type: library\n", "", "chart: needs the line `type: library`"),
+        ("Chart.yaml", "http://", "file://", "chart: expected a published chart"),
+        ("chartproof.yaml", "web", "wbe", "the only dependency in shop/Chart.yaml, found web"),
+        ("chartproof.yaml", "chart:", "chrat:", "unknown key, did you mean chart?"),
+        ("chartproof.yaml", "chart: web", "", HINT),
+    ],
+)
+def test_mistake_in_the_folder_stops_every_command(
+    chartproof: Run, file: str, old: str, new: str, message: str
+) -> None:
+    edit(file, old, new)
+
+    for command in ("test -u", "lint", "render", "coverage", "diff git:HEAD"):
+        code, out, err = chartproof(*command.split(), "shop")
+        assert code != 0, command
+        assert message in out + err, command
+    assert not SNAPSHOTS.exists()
+
+
+def test_two_archives_that_both_fit_are_refused_and_the_advice_works(chartproof: Run) -> None:
+    edit("Chart.yaml", "1.0.0", "1.x")
+    shutil.move("shop/charts/web-1.0.0.tgz", ".")
+    chartproof("dependencies")
+    shutil.move("web-1.0.0.tgz", "shop/charts")
+
+    assert "found web-1.0.0.tgz and web-1.0.1.tgz. Delete shop/charts" in chartproof("lint").err
+
+    shutil.rmtree("shop/charts")
+    assert chartproof("dependencies").code == chartproof("lint").code == 0
+
+
+def test_pre_commit_hooks_ask_for_the_archive_and_download_nothing(chartproof: Run) -> None:
+    hooks = yamlio.load((REPOSITORY / ".pre-commit-hooks.yaml").read_text())
+    commands = [hook["entry"].split()[1:] for hook in hooks]
+    chartproof("test", "--update")
+    assert [chartproof(*words).code for words in commands] == [0, 0]
+    shutil.rmtree("shop/charts")
+
+    for words in commands:
+        code, out, err = chartproof(*words)
+        assert code != 0
+        assert "run `chartproof dependencies shop`" in out + err
+    assert not Path("shop/charts").exists()
+
+
+def test_lint_leaves_out_the_publishers_mistakes_until_a_case_renders_one(chartproof: Run) -> None:
+    assert chartproof("lint", "--all").out.startswith("0 errors, 0 warnings, 0 notes in 2 cases")
+
+    edit("values-dev.yaml", "small", "small\ndebug: true")
+    assert "unknownField" in chartproof("lint").out
+
+
+def test_lint_finds_a_typo_in_every_layer_and_a_pattern_without_files(chartproof: Run) -> None:
+    settings = """
+chart: web
+environments: {values: common.yaml, files: [values-*.yaml, envs/*.yaml]}
+cases: {dev: {values: {debgu: true}}}
+"""
+    write(Path("shop"), {"chartproof.yaml": settings, "common.yaml": "sise: any"})
+    edit("values.yaml", "password", "pasword")
+    edit("values-prod.yaml", "color", "colour")
+
+    code, out, _ = chartproof("lint", "--strict")
+
+    assert code == 1
+    assert "envs/*.yaml matches no file" in out
+    for key in ("pasword", "sise", "colour", "debgu"):
+        assert f"{key} is set, but no template reads it" in out
+
+
+def test_lint_advises_no_extra_case_if_no_environment_renders(chartproof: Run) -> None:
+    write(Path("shop"), {"values-dev.yaml": "", "values-prod.yaml": ""})
+
+    code, out, _ = chartproof("lint")
+
+    assert code == 1
+    assert "set a size" in out
+    assert "ci/default-values.yaml" not in out
+
+
+def test_render_puts_the_given_values_over_values_yaml(chartproof: Run) -> None:
+    assert "[red, tiny]" in chartproof("render", "shop", "--set", "size=tiny").out
+    assert "[blue, large]" in chartproof("render", "shop", "--case", "prod").out
+
+
+def test_coverage_does_not_count_the_publishers_templates(chartproof: Run) -> None:
+    assert chartproof("coverage", "shop", "--fail-under=100") == (0, "no branches to cover\n", "")
+
+
+def test_package_is_refused(chartproof: Run) -> None:
+    code, _, err = chartproof("package", "shop")
+
+    assert code == 2
+    assert "give Helm shop/charts/web-1.0.0.tgz" in err
+
+
+def test_changed_values_select_the_folder_and_diff_points_to_the_test(chartproof: Run) -> None:
+    assert "no chart has changed" in chartproof("test", "--changed-since=HEAD").err
+    edit("values.yaml", "red", "pink")
+
+    assert "FAILED shop" in chartproof("test", "--changed-since=HEAD").out
+    assert chartproof("diff", "--strict", "--changed-since=HEAD").out == "1 chart: 1 unchanged\n"
+    assert "run `chartproof test`" in chartproof("diff", "git:HEAD", "shop").out
+
+
+def test_diff_compares_only_the_teams_cases_and_allows_going_back(chartproof: Run) -> None:
+    edit("Chart.yaml", "1.0.0", "1.0.1")
+    commit(HERE)
+    edit("Chart.yaml", "1.0.1", "1.0.0")
+
+    code, out, _ = chartproof("diff", "git:HEAD", "shop", "--strict", "--output=json")
+
+    assert code == 0
+    assert json.loads(out)["cases"] == ["dev", "prod"]
+    assert "web:1.0.1" in out
+
+
+def test_diff_puts_the_given_values_over_values_yaml(chartproof: Run) -> None:
+    edit("values.yaml", "red", "red\nsize: any")
+
+    out = chartproof("diff", "git:HEAD", "shop", "--set=color=pink", "--output=json").out
+
+    assert json.loads(out)["cases"] == ["given values"]
+
+
+def test_pytest_checks_the_snapshots_and_renders_over_values_yaml(
+    chartproof: Run, pytester: pytest.Pytester, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    test = """
+def test_values(render, chart):
+    assert "[red, tiny]" in str(render({"size": "tiny"}))
+    prod = chart.case("prod")
+    assert "[blue, large]" in str(render(prod.values, prod.options))
+"""
+    write(HERE, {"pytest.ini": "[pytest]\nchartproof_charts = shop", "test_shop.py": test})
+    chartproof("test", "--update")
+    edit("values-dev.yaml", "small", "tiny")
+
+    pytester.runpytest().assert_outcomes(passed=2, failed=1)
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "envs",
+        "company/web",
+        "oci://registry.example.com/web",
+        "shop/charts/web-1.0.0.tgz",
+        "shop -f envs/values-prod.yaml",
+        "web --repo https://charts.example.com --version 1.0.0",
+    ],
+)
+def test_first_try_without_a_values_folder_gets_the_hint(chartproof: Run, words: str) -> None:
+    write(HERE, {"envs/values-prod.yaml": "size: large"})
+
+    code, _, err = chartproof("test", *words.split())
+
+    assert code == 2
+    assert HINT in err
+
+
+def test_forgotten_key_gets_the_hint_among_other_charts_unlike_a_library(chartproof: Run) -> None:
+    write(HERE, {"other/Chart.yaml": "{apiVersion: v2, name: other, version: 1.0.0}"})
+    Path("shop/chartproof.yaml").unlink()
+    assert HINT in chartproof("test").err
+
+    write(HERE, {"shop/templates/_names.tpl": ""})
+    assert HINT not in chartproof("test").err
+
+
+def test_ordinary_chart_with_invalid_settings_can_still_be_packaged(chartproof: Run) -> None:
+    edit("Chart.yaml", "type: library\n", "")
+    edit("chartproof.yaml", "chart: web", "[")
+
+    assert chartproof("package", "shop", "--allow-dirty").code == 0
