@@ -1,8 +1,10 @@
 # Snapshots show what the templates make. They hide the rest, so that one edit is one diff.
 masks:
   # The files of charts/runtime, which have their own tests.
-  - {object: ConfigMap/reconciler*, paths: [/data]}
-  - {object: ConfigMap/guard*, paths: [/data]}
+  - {object: ConfigMap/reconciler, paths: [/data]}
+  - {object: ConfigMap/reconciler-topology, paths: [/data]}
+  - {object: ConfigMap/guard, paths: [/data]}
+  - {object: ConfigMap/guard-topology, paths: [/data]}
   - {object: ConfigMap/preflight, paths: [/data/preflight.sh]}
   - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
@@ -25,6 +27,7 @@ masks:
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
       - /spec/template/spec/containers/*/env/CHECKSUM/value
+      - /spec/template/spec/containers/*/env/FILES_CHECKSUM/value
 
   # Names that end with a checksum, and the references to them.
   - {object: Job/await-*, paths: [/spec/template/spec/containers/await/command/5]} # --service

@@ -29,6 +29,7 @@ the facts that it sets.
 
     {{- if .facts.hasReconciler -}}
       {{- include "rabbitmq-workers.facts.topology" . -}}
+      {{- include "rabbitmq-workers.facts.state" . -}}
       {{- include "rabbitmq-workers.facts.reconcilerPods" . -}}
     {{- end -}}
 
@@ -381,7 +382,6 @@ This step also sets each worker's `connection`.
 {{/*
 - queues, bindings, delayedRetryQueues: what the release declares, see broker/_queues.tpl.
 - permissions: the patterns of each user in `users`, see broker/_permissions.tpl.
-- state: the reconciler's two input files, `desired` and `release`, and their `checksum`.
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
   {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
@@ -393,11 +393,29 @@ This step also sets each worker's `connection`.
     {{- $permissions := include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson -}}
     {{- $_ := set $.facts.permissions $role $permissions -}}
   {{- end -}}
+{{- end -}}
 
+{{/*
+state: the reconciler's two input files, `desired` and `release`, and two checksums.
+- filesChecksum lets a pod verify that the mounted files are those of its own revision.
+- checksum also covers the passwords. So a new password restarts the reconciler, and the await hook
+  waits for the new pod. The old pod would read the old password for another minute.
+*/}}
+{{- define "rabbitmq-workers.facts.state" -}}
   {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
   {{- $release := include "rabbitmq-workers.state.release" . | println -}}
-  {{- $checksum := print $desired $release | sha256sum -}}
-  {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" $checksum) -}}
+  {{- $filesChecksum := print $desired $release | sha256sum -}}
+
+  {{- $passwords := list -}}
+  {{- range .facts.users -}}
+    {{- $passwords = append $passwords .password -}}
+  {{- end -}}
+
+  {{- $_ := set .facts "state" (dict
+        "desired" $desired
+        "release" $release
+        "filesChecksum" $filesChecksum
+        "checksum" (print $filesChecksum (toJson $passwords) | sha256sum)) -}}
 {{- end -}}
 
 {{/*

@@ -176,19 +176,3 @@ Usage: dict "root" $ "value" VALUE
     {{- ceil . | int64 -}}
   {{- end -}}
 {{- end -}}
-
-{{/*
-Prints a Secret's stringData. toYaml garbles or drops text with DEL or C1 control characters, which
-a password may have.
-Usage: MAP of strings
-*/}}
-{{- define "rabbitmq-workers.stringData" -}}
-stringData:
-  {{- range $key, $text := . }}
-  {{- if regexMatch "^[ -~\n]*\n$" $text }}
-  {{- dict $key $text | toYaml | nindent 2 }}
-  {{- else }}
-  {{ $key }}: {{ quote $text }}
-  {{- end }}
-  {{- end }}
-{{ end -}}

@@ -33,17 +33,17 @@ PAUSE = {"delayed-retry-type": "failed", "delayed-retry-min": 5000, "delayed-ret
 def desired(release: Release) -> dict[str, Any]:
     """Return the definitions that a release's reconciler declares, and the users."""
     values = json.loads(_state(release)["desired.json"])
-    return build_topology(values) | {key: values[key] for key in ("users", "importSecret")}
+    return build_topology(values) | {key: values[key] for key in ("users", "importFrom")}
 
 
 def described(release: Release) -> dict[str, Any]:
-    """Return the parsed release.json from the reconciler's Secret."""
+    """Return the parsed release.json from the reconciler's ConfigMap."""
     found: dict[str, Any] = json.loads(_state(release)["release.json"])
     return found
 
 
 def _state(release: Release) -> dict[str, str]:
-    found: dict[str, str] = release.get("Secret", "reconciler").body["stringData"]
+    found: dict[str, str] = release.get("ConfigMap", "reconciler-state").body["data"]
     return found
 
 
@@ -71,16 +71,18 @@ def mounted(
     secrets = dict(others or {})
     for manifest in release.of_kind("Secret"):
         secrets[manifest.name] = manifest.body["stringData"]
+    config_maps = {each.name: each.body.get("data", {}) for each in release.of_kind("ConfigMap")}
+
     (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "secrets")
     files: dict[str, str] = {}
     for source in volume["projected"]["sources"] if "projected" in volume else [volume]:
-        if "secret" not in source:
-            continue
-        secret = source["secret"]
-        secret_name = secret.get("name") or secret["secretName"]
-        content = secrets.get(secret_name, {}) if secret.get("optional") else secrets[secret_name]
-        for item in secret.get("items", [{"key": key, "path": key} for key in content]):
-            if item["key"] in content or not secret.get("optional"):
+        objects = secrets if "secret" in source else config_maps
+        reference = source.get("secret") or source["configMap"]
+        object_name = reference.get("name") or reference["secretName"]
+        is_optional = reference.get("optional")
+        content = objects.get(object_name, {}) if is_optional else objects[object_name]
+        for item in reference.get("items", [{"key": key, "path": key} for key in content]):
+            if item["key"] in content or not is_optional:
                 files[item["path"]] = content[item["key"]]
     return files
 

@@ -2,7 +2,7 @@
 {{- define "rabbitmq-workers.checks.workers" -}}
   {{- $reservedPatterns := list
         "producer" "consumer" "test" "code-check" "worker-(code|installer|queues)" "scaler" "schedule"
-        "(reconciler|guard)(-topology)?" "await" "doctor" "preflight" "workers-dashboard" "broker.*" }}
+        "(reconciler|guard)(-topology|-state)?" "await" "doctor" "preflight" "workers-dashboard" "broker.*" }}
 
   {{- range .facts.workers }}
     {{- include "rabbitmq-workers.checks.overrides" . }}

@@ -144,15 +144,15 @@ Usage: root
 {{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
 {{- include "rabbitmq-workers.reconciler.managementEnv" (dict "root" . "host" $host) -}}
 {{- if .facts.isShared }}
-CHECKSUM: {{ quote .facts.state.checksum }}
+FILES_CHECKSUM: {{ quote .facts.state.filesChecksum }}
 {{- end }}
 {{- end -}}
 
 {{/* The sources of the guard's projected volume `secrets`. Usage: root */}}
 {{- define "rabbitmq-workers.guard.sources" -}}
 {{- if .facts.isShared }}
-- secret:
-    name: {{ .facts.fullname }}-guard
+- configMap:
+    name: {{ .facts.fullname }}-guard-state
 {{- include "rabbitmq-workers.reconciler.externalSources" . }}
 {{- else }}
 {{- include "rabbitmq-workers.reconciler.cookieSource" . }}

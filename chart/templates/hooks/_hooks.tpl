@@ -1,5 +1,5 @@
 {{/*
-The annotations of a ConfigMap or Secret that a hook's Job mounts. They make Argo CD delete the
+The annotations of a ConfigMap that a hook's Job mounts. They make Argo CD delete the
 object when a sync fails. Otherwise Argo CD's retry could delete the object without creating it
 again, and the Job would wait for its volume until the deadline.
 Usage: dict "hook" EVENTS "weight" ORDER

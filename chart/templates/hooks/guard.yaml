@@ -28,12 +28,12 @@ data:
 {{- if .facts.isShared }}
 ---
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) | nindent 2 }}
-type: Opaque
-{{- $files := dict "desired.json" .facts.state.desired "release.json" .facts.state.release }}
-{{ include "rabbitmq-workers.stringData" $files }}
+  {{- $name := printf "%s-guard-state" .facts.fullname }}
+  {{- $metadata := dict "root" . "component" "guard" "name" $name "annotations" $annotations }}
+  {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
+{{ include "rabbitmq-workers.state.data" . }}
 {{- end }}
 
 {{- range include "rabbitmq-workers.guard.jobs" . | fromYamlArray }}

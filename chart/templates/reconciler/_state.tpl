@@ -1,7 +1,27 @@
 {{/*
 The reconciler's two input files. In charts/runtime/admin, topology/desired.py and
 common/settings.py read them.
+
+The files are in a ConfigMap, because snapshots, `helm diff` and Argo CD hide what changes in a
+Secret. So they must never hold a password, or the hash of one.
 */}}
+
+{{/*
+Both files, as a ConfigMap's data. A file is quoted only if it has an unprintable character such as
+DEL, which a YAML block can't hold.
+Usage: root
+*/}}
+{{- define "rabbitmq-workers.state.data" -}}
+data:
+  {{- range $name, $text := dict "desired.json" .facts.state.desired "release.json" .facts.state.release }}
+  {{- if regexMatch `^[\pL\pM\pN\pP\pS \n]*$` $text }}
+  {{ $name }}: |
+    {{- trim $text | nindent 4 }}
+  {{- else }}
+  {{ $name }}: {{ quote $text }}
+  {{- end }}
+  {{- end }}
+{{ end -}}
 
 {{/*
 desired.json: the queues, exchanges, bindings, policies and users that the broker should have. The
@@ -79,13 +99,6 @@ Usage: root
         "username" .username
         "tags" (.tags | default list)
         "permissions" (get $.facts.permissions $role) -}}
-  {{- /*
-  With this checksum, a new password restarts the reconciler. Otherwise it would read the old password
-  from its mounted Secret for another minute.
-  */ -}}
-  {{- with .password -}}
-    {{- $_ := set $entry "checksum" (sha256sum .) -}}
-  {{- end -}}
   {{- $users = append $users (merge $entry .credentials) -}}
 {{- end -}}
 
@@ -99,7 +112,7 @@ Usage: root
   "policies": {{ include "rabbitmq-workers.state.lines" $policies }},
   "consumers": {{ include "rabbitmq-workers.state.lines" $consumers }},
   "users": {{ include "rabbitmq-workers.state.lines" $users }},
-  "importSecret": {{ toJson .Values.broker.definitions.existingSecret }}
+  "importFrom": {{ toJson .Values.broker.definitions.existingSecret }}
 }
 {{- end -}}
 
@@ -113,7 +126,7 @@ Usage: root
   ]
 {{- end -}}
 
-{{/* release.json: what the brokers should look like. It holds no secret. Usage: root */}}
+{{/* release.json: what the brokers should look like. Usage: root */}}
 {{- define "rabbitmq-workers.state.release" -}}
   {{- $broker := .Values.broker -}}
   {{- $hosts := list -}}

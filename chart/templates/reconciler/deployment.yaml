@@ -47,6 +47,7 @@ spec:
           command: [python3, -m, admin, reconcile]
           {{- include "rabbitmq-workers.env" (list $env (dict
                 "CHECKSUM" .facts.state.checksum
+                "FILES_CHECKSUM" .facts.state.filesChecksum
                 "PYTHONPATH" "/code"
                 "RECONCILER_URL" "http://localhost:8080")) | nindent 10 }}
           {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.reconcilerPod | nindent 10 }}
@@ -85,8 +86,8 @@ spec:
         - name: secrets
           projected:
             sources:
-              - secret:
-                  name: {{ .facts.fullname }}-reconciler
+              - configMap:
+                  name: {{ .facts.fullname }}-reconciler-state
               {{- if .facts.isShared }}
               {{- include "rabbitmq-workers.reconciler.externalSources" . | trim | nindent 14 }}
               {{- else }}

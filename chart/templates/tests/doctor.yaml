@@ -55,8 +55,8 @@ administrator, which tests those credentials too.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.doctor.sources" -}}
-- secret:
-    name: {{ .facts.fullname }}-reconciler
+- configMap:
+    name: {{ .facts.fullname }}-reconciler-state
     items:
       - key: release.json
         path: release.json

@@ -170,7 +170,8 @@ def test_config_map_has_every_module_that_its_program_imports(
 def test_the_guard_logs_in_with_the_existing_secrets_keys(render: Render) -> None:
     auth = {"existingSecret": "mine", "secretKeys": {"username": "admin", "password": "word"}}
     secrets = {"mine": {"admin": "name", "word": "pw"}}
-    assert mounted(render({"broker": {"auth": auth}}), secrets, "guard") == {
+    files = mounted(render({"broker": {"auth": auth}}), secrets, "guard")
+    assert {path: text for path, text in files.items() if path.startswith("users/")} == {
         "users/administrator/username": "name",
         "users/administrator/password": "pw",
     }

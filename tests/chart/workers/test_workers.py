@@ -212,7 +212,7 @@ def test_helm_test_uses_its_own_queue(release: Release) -> None:
     assert env["MQ_COUNT"] == "1"
     assert env["MQ_CH"] == ""  # An MQ_CH in a user's Secret would contradict MQ_QUEUE.
     assert env["MQ_QUEUE"] != settings(release, "consumer")["MQ_QUEUE"]
-    topology = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
+    topology = release.get("ConfigMap", "reconciler-state").body["data"]["desired.json"]
     assert f'"{env["MQ_QUEUE"]}"' in topology
 
 
@@ -257,7 +257,7 @@ def test_worker_connects_to_the_vhost_of_its_queue(render: Render) -> None:
 def test_helm_test_queue_follows_the_workers_vhost(render: Render) -> None:
     there = {"vhost": "shop"}
     release = render({"vhosts": ["shop"], "producer": there, "consumer": there})
-    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
+    text = release.get("ConfigMap", "reconciler-state").body["data"]["desired.json"]
     assert {each["vhost"] for each in json.loads(text)["queues"]} == {"shop"}
 
 

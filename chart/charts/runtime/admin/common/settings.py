@@ -87,6 +87,8 @@ class Settings:
     """The administrator's name, if its Secret has none."""
     reconciler_url: str = ""
     checksum: str = ""
+    """Identifies the files and passwords of the pod's revision. `wait` looks for it in /status."""
+    files_checksum: str = ""
     """The SHA-256 of desired.json and release.json in the pod's revision."""
     tools_folder: Path = Path("/run/tools")
     """The folder that is shared with the sidecar that runs RabbitMQ's tools."""
@@ -101,6 +103,7 @@ class Settings:
             administrator=environment.get("DEFAULT_ADMINISTRATOR", ""),
             reconciler_url=environment.get("RECONCILER_URL", ""),
             checksum=environment.get("CHECKSUM", ""),
+            files_checksum=environment.get("FILES_CHECKSUM", ""),
         )
 
     def read(self, name: str) -> bytes:

@@ -34,7 +34,7 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
     `version` is the RabbitMQ version of an external broker, which the values don't know.
     """
     text = settings.read("desired.json")
-    if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
+    if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.files_checksum:
         raise InputError("the mounted values are not those of this pod's revision")
 
     values = json.loads(text)
@@ -48,8 +48,8 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
     for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
         _add_user(desired, user, settings)
 
-    if values.get("importSecret"):
-        _add_import(desired, values["importSecret"], settings.read("import.json"))
+    if values.get("importFrom"):
+        _add_import(desired, values["importFrom"], settings.read("import.json"))
 
     return desired
 
