@@ -16,7 +16,7 @@ from tests.chart.support.credentials import secret
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.support.reconciler_pod import mounted
+from tests.support.reconciler_pod import mounted, pod_spec, variables
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
 MAILS = {"workers": {"mails": {"role": "consumer"}}}
@@ -328,6 +328,20 @@ def test_only_secrets_depend_on_the_cookie(render: Render) -> None:
         return [each.body for each in release.manifests if each.kind != "Secret"]
 
     assert public("letmein") == public("other")
+
+
+def test_new_password_changes_the_checksum_that_await_waits_for_but_no_config_map(
+    render: Render,
+) -> None:
+    broker = {"auth": {"existingSecret": "mine"}}
+    old = render({"broker": broker, "users": {"shop": {"password": "old"}}})
+    new = render({"broker": broker, "users": {"shop": {"password": "new"}}})
+
+    awaited = variables(pod_spec(new, "await"))["CHECKSUM"]
+    assert variables(pod_spec(new))["CHECKSUM"] == awaited
+    assert variables(pod_spec(old))["CHECKSUM"] != awaited
+    for config_map in old.of_kind("ConfigMap"):
+        assert new.get("ConfigMap", config_map.name).body == config_map.body
 
 
 def as_stored(manifest: Manifest) -> str:

@@ -171,6 +171,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["producer.maxBody is 17Mi", "broker.extraConfig", "max_message_size = 17825792"],
         ),
         (["workers.broker-x.role=consumer"], ["workers.broker-x", "choose another name"]),
+        (["workers.reconciler-state.role=consumer"], ["reconciler-state", "choose another name"]),
+        (["workers.guard-state.role=consumer"], ["workers.guard-state", "choose another name"]),
         (["workers.consumer.role=consumer"], ["workers.consumer", "choose another name"]),
         (["workers.workers-dashboard.role=consumer"], ["workers-dashboard", "choose another name"]),
         (["consumer.queues={amq.orders}"], ["the queue amq.orders has a reserved name"]),

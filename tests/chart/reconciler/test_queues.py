@@ -261,6 +261,13 @@ def test_invalid_queue_value_is_refused_with_its_path(
     assert error in message
 
 
+def test_queue_with_non_ascii_text_has_a_line_of_its_own_for_helm_diff(render: Render) -> None:
+    release = render({"queues": {"a": {"arguments": {"x-note": "Büro 😀"}}}})
+
+    lines = release.get("ConfigMap", "reconciler-state").text.splitlines()
+    assert any(line.strip().startswith('{"arguments":{"x-note":"Büro 😀"}') for line in lines)
+
+
 def test_control_character_in_an_argument_reaches_the_reconciler(render: Render) -> None:
     queues = desired(render({"queues": {"a": {"arguments": {"x-note": "\x7f"}}}}))["queues"]
     assert queues[0]["arguments"]["x-note"] == "\x7f"
