@@ -9,7 +9,7 @@ from functools import cached_property
 from pathlib import Path
 
 from chartproof.errors import ChartproofError, InputError
-from chartproof.shell import failure
+from chartproof.shell import failure, trusted_path
 
 _MISSING_OBJECT = re.compile("lazy fetching disabled|unable to read|failed to unpack")
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"
@@ -104,6 +104,7 @@ class Git:
         # A prompt would hang in CI.
         environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", **env}
         environment.setdefault("GIT_NO_LAZY_FETCH", "1")
+        environment["PATH"] = trusted_path()  # for git itself, and for the programs that git starts
 
         try:
             return subprocess.run(

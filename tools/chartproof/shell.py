@@ -13,6 +13,15 @@ from chartproof.errors import ChartproofError
 LAST_LINES = 8
 
 
+def trusted_path() -> str:
+    """Return PATH without its relative entries, such as `./bin`.
+
+    In a stranger's checkout, a relative entry would find the stranger's programs.
+    """
+    folders = [folder for folder in os.get_exec_path() if Path(folder).is_absolute()]
+    return os.pathsep.join(folders) or os.defpath  # An empty PATH means the current folder.
+
+
 def run(
     command: Sequence[str | Path],
     *,

@@ -18,6 +18,7 @@ from chartproof.chart.source.inputs import find_inputs
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
+from chartproof.shell import trusted_path
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
 DEFAULT_TIME = 315_532_800
@@ -138,7 +139,7 @@ def _check_committed(chart: Path) -> None:
     Changes inside submodules are ignored: to find them, git would run any programs that a
     submodule's git configuration names.
     """
-    top = Git(chart).top if shutil.which("git") else None
+    top = Git(chart).top if shutil.which("git", path=trusted_path()) else None
     if top is None:
         return
 

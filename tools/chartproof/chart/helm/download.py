@@ -14,6 +14,7 @@ from subprocess import CalledProcessError
 
 from chartproof.chart.helm.helm_sdk import SdkError
 from chartproof.isolation import Child
+from chartproof.shell import trusted_path
 
 ARCHIVE_MIB = 512
 INDEX_MIB = 2048
@@ -26,10 +27,11 @@ _NO_PLUGINS = {"HELM_PLUGINS": os.devnull}
 _UNKNOWN_SCHEME = re.compile(r'could not find protocol handler for: \w|scheme ".+" not supported')
 
 
-def download(fetch: Callable[[], None], limit_mib: int) -> None:
+def download(fetch: Callable[[], object], limit_mib: int) -> None:
     """Call a picklable function in a child process; on Linux, limit its memory. Raises SdkError."""
+    variables = {**_GO_SETTINGS, **_NO_PLUGINS, "PATH": trusted_path()}
     try:
-        with closing(Child(_GO_SETTINGS | _NO_PLUGINS)) as child:
+        with closing(Child(variables)) as child:
             error = child.call(partial(_fetch_within_limit, fetch, limit_mib))
     except CalledProcessError as crash:
         raise SdkError(
@@ -45,7 +47,7 @@ def needs_plugin(reason: str) -> bool:
     return _UNKNOWN_SCHEME.search(reason) is not None
 
 
-def _fetch_within_limit(fetch: Callable[[], None], limit_mib: int) -> None:
+def _fetch_within_limit(fetch: Callable[[], object], limit_mib: int) -> None:
     if sys.platform == "linux":
         limit = limit_mib << 20
         resource.setrlimit(resource.RLIMIT_DATA, (limit, limit))

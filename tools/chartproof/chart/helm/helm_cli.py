@@ -17,7 +17,7 @@ _INDEX_FAILURE = re.compile(r"Unable to get an update from .*\n\t(.+)")
 
 def is_installed() -> bool:
     """Return whether `helm` is on PATH."""
-    return shutil.which("helm") is not None
+    return shutil.which("helm", path=shell.trusted_path()) is not None
 
 
 def update_dependencies(chart: Path, repository: str) -> None:
