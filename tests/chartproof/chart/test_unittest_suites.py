@@ -232,3 +232,17 @@ def test_commands_use_suites_but_lint_and_snapshots_do_not(tmp_path: Path) -> No
 
     refused = CliRunner().invoke(app, ["lint", str(tmp_path), "--case", "pod/test"])
     assert "found a test of helm-unittest" in str(refused.exception)
+
+
+def test_unknown_escape_is_read_as_a_backslash_in_its_own_document(tmp_path: Path) -> None:
+    lenient = r'tests: [{it: a, set: {text: "\${name} \\d \."}}]'
+    valid = r'tests: [{it: b, set: {text: "one\ttwo"}}]'
+
+    cases = cases_in(tmp_path, {SUITE: f"{lenient}\n---\n{valid}"})
+
+    assert [case.values["text"] for case in cases] == [r"\${name} \d \.", "one\ttwo"]
+
+
+def test_mistake_after_an_unknown_escape_is_reported_at_its_line(tmp_path: Path) -> None:
+    with pytest.raises(InputError, match=r"pod_test\.yaml:3:"):
+        cases_in(tmp_path, {SUITE: 'tests:\n  - it: "\\$"\n    set: a: b\n'})

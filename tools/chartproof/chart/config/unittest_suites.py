@@ -29,6 +29,7 @@ _FOLDERS = ("*[Tt]est*", "ci", "templates/tests")
 _TESTS = re.compile(r"^tests:", re.MULTILINE)
 _SUITE_OR_TEST = re.compile(r"^suite:|(?:^|[-{,])[ \t]*it:", re.MULTILINE)
 _SEPARATOR = re.compile(r"^---(?=\s|$)", re.MULTILINE)
+_ONE_OR_TWO_BACKSLASHES = re.compile(r"\\{1,2}")
 _SUFFIX = re.compile(r"[-_.]?tests?$")
 _KEY = r"(?:\\\.|[^.\[\],{}=])+"
 _STEP = re.compile(rf"\[(?P<index>\d{{1,4}})\]|\.\[(?P<quoted>[^\[\],{{}}=]+)\]|\.(?P<key>{_KEY})")
@@ -115,8 +116,15 @@ def _suites(workspace: Workspace, file: Path) -> Iterator[Fields]:
     for part in _SEPARATOR.split(text):
         document = "\n" * lines_above + part  # keeps the file's line numbers
         lines_above += part.count("\n")
-        if problem := yamlio.find_problem(document):
+
+        problem = yamlio.find_problem(document)
+        if problem and "unknown escape character" in problem.problem:
+            # helm-unittest accepts "\$" too: it doubles each unpaired backslash, and tries again.
+            document = _ONE_OR_TWO_BACKSLASHES.sub(r"\\\\", document)
+            problem = yamlio.find_problem(document)
+        if problem:
             raise InputError(problem.format(file, text))
+
         for body in yamlio.load_all(document):
             yield _fields(Node(file, document, body))
 
