@@ -79,3 +79,32 @@ def test_date_is_formatted_in_its_own_zone_and_a_number_in_utc(
     expression: str, expected: str, tmp_path: Path
 ) -> None:
     assert output(tmp_path, expression, FIXED) == expected
+
+
+@pytest.mark.parametrize(
+    ("action", "escape"),
+    [
+        ('{{ date "2006" 0 }}', "{{`%s`}}"),
+        ('{{ now | date "2006" }}', "{{ `first line\n%s\nlast line` }}"),
+        ("{{ randAlpha 8 }}", '{{ "%s" }}'),
+        ("{{ uuidv4 }}", "{{/* a lone ` */}}{{ print `%s` }}"),
+    ],
+)
+def test_action_that_is_both_escaped_and_plain_is_pinned_only_where_it_runs(
+    action: str, escape: str, tmp_path: Path
+) -> None:
+    template = "{{ randAlpha 20 }} {{ tpl (toYaml .Values) . }}"
+    chart = write_chart(tmp_path, {"templates/NOTES.txt": template})
+    values = {"escaped": escape % action, "plain": action}
+
+    first, second = (render_pinned(chart, values, RenderOptions(), FIXED).notes for _ in range(2))
+
+    assert first == second
+    assert first.count(action) == 1
+
+
+def test_action_that_spans_lines_after_to_yaml_is_pinned(tmp_path: Path) -> None:
+    chart = write_chart(tmp_path, {"templates/NOTES.txt": "{{ tpl (toYaml .Values) . }}"})
+    values = {"folded": "{{ now | htmlDate }} " * 20, "indented": "{{ now\n| htmlDate | trim }}"}
+
+    assert render_pinned(chart, values, RenderOptions(), FIXED).notes.count("2020-01-01") == 21

@@ -87,6 +87,9 @@ _RANDOM = frozenset({*_AFTER_CALL, *_INSTEAD_OF_CALL, *_WITHOUT_ARGUMENTS} - {"t
 _RANDOM_NAME = re.compile(rf"(?<![\w.$])(?:{'|'.join(sorted(_RANDOM))})\b")
 _LEXEME = re.compile(rf"/\*.*?\*/|{STRING}|[.$]?\w+|\s-\}}\}}$|\}}\}}$|.", re.DOTALL)
 _COMMAND_END = re.compile(r"[|)]|(?:\s-)?\}\}")
+_WHITESPACE = re.compile(r"\s+", re.ASCII)
+_ACTION_IN_GO = rf"(?s)\{{\{{(?:/\*.*?\*/|{STRING}|.)*?\}}\}}"
+"""Matches a whole action or comment. Go can't compile the lexer's pattern, which looks ahead."""
 _HELPERS = "templates/_chartproof_pinning.tpl"
 _AGE = timedelta(days=400, hours=13, minutes=1, seconds=1)
 """How far back an early draw's clock is. The odd offset changes every part of a timestamp."""
@@ -133,7 +136,11 @@ def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
     if rewritten is chart:
         return chart
 
-    replacements = {action: rewriter.rewrite(action) for action in for_tpl}
+    replacements = {
+        _WHITESPACE.sub(" ", action): pinned
+        for action in for_tpl
+        if (pinned := rewriter.rewrite(action)) != action
+    }
     contents = {**rewritten.contents, f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)}
     return replace(rewritten, archive=pack_files(contents.items()))
 
@@ -214,6 +221,7 @@ def _helpers(draw: Draw, replacements: Mapping[str, str]) -> bytes:
         "variant": str(draw.variant),
         "number": str(2 * draw.variant + draw.is_late + 1),
         "now": f"{noon if draw.is_late else noon - _AGE} UTC",
+        "action": _ACTION_IN_GO,
         "replacements": json.dumps(replacements),
     }
     defines = "".join(

@@ -1,5 +1,6 @@
 {{/* Repeatable stand-ins for Sprig's random functions. pinning.py rewrites calls to include them,
-and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now and .replacements. */}}
+and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now, .action and
+.replacements. */}}
 
 {{/* Hashes a seed: (call number, dot). The strings in the dot are included, so that a helper
 gives different results when it is included with different arguments. */}}
@@ -123,11 +124,18 @@ moves. Reversing would leave the middle item in place. */}}
 
 {{/* Takes (text, context), and rewrites the text's random actions before it runs them. */}}
 {{- define "chartproof.tpl" }}
-  {{- $text := first . }}
-  {{- range $action, $pinned := include "chartproof.replacements" 0 | fromJson }}
+  {{- tpl (include "chartproof.rewrite" (first .)) (last .) }}
+{{- end }}
+
+{{/* Replaces only whole actions, because an action inside another action's string doesn't run. */}}
+{{- define "chartproof.rewrite" }}
+  {{- $replacements := include "chartproof.replacements" 0 | fromJson }}
+  {{- $pattern := include "chartproof.action" 0 }}
+  {{- $between := regexSplit $pattern . -1 }}
+  {{- range $number, $action := regexFindAll $pattern . -1 }}
+    {{- index $between $number }}
     {{- /* toYaml folds long lines, even inside an action. */}}
-    {{- $pattern := regexQuoteMeta $action | replace " " `\s+` }}
-    {{- $text = regexReplaceAllLiteral $pattern $text $pinned }}
+    {{- regexReplaceAllLiteral `\s+` $action " " | get $replacements | default $action }}
   {{- end }}
-  {{- tpl $text (last .) }}
+  {{- last $between }}
 {{- end }}
