@@ -16,6 +16,7 @@ from scripts.values_docs import HELM_DOCS
 from tests.docs.conftest import REPOSITORY
 from tests.support.charts import helm_create
 from tests.support.clones import commit, git
+from tests.support.command_line import Run, runner
 from tests.support.guide import check_page, read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
@@ -93,6 +94,40 @@ def test_example_settings_make_their_cases(heading: str, names: set[str], tmp_pa
     chart = write_chart(tmp_path / "chart", files)
 
     assert {chart.case(name).name for name in names} == names
+
+
+@pytest.fixture
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
+    """Return a function that runs `chartproof` beside a chart with the environment prod."""
+    monkeypatch.chdir(tmp_path)
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: {{ .Values.name }} }\n"
+    files = {
+        "templates/values-secret.yaml": secret + "stringData: {key: {{ .Values.key }} }",
+        "values.yaml": "{name: login, key: none}",
+        "common.yaml": "name: shared",
+        "values-prod.yaml": "key: hunter2",
+    }
+    write_chart(Path("shop"), files)
+    return runner(monkeypatch, capsys)
+
+
+def test_environments_that_share_a_file_keep_their_secrets_masked(run: Run) -> None:
+    page = section(read_guide("snapshots.md"), "Environments")
+    Path("shop/chartproof.yaml").write_text(re.findall(r"```yaml\n(.*?)```", page, re.S)[0])
+
+    assert run("test", "--update").code == 0
+    assert "key: '<masked>'" in Path("tests/shop/snapshots/prod/shared-secret.yaml").read_text()
+
+
+def test_ignored_environment_is_tested_and_needs_no_new_version(run: Run) -> None:
+    page = section(read_guide("ci.md"), "Accept a change")
+    Path("shop/.helmignore").write_text(re.findall(r"```text\n(.*?)```", page, re.S)[0])
+    run("test", "--update")
+    commit(Path.cwd())
+    Path("shop/values-prod.yaml").write_text("name: other")
+
+    assert run("diff", "--strict", "--changed-since", "HEAD").code == 0
+    assert "other-secret.yaml" in run("test", "--changed-since", "HEAD").out
 
 
 def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:

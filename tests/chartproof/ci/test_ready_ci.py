@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -10,11 +11,15 @@ from pathlib import Path
 
 import pytest
 
+from chartproof import yamlio
+from chartproof.chart.helm.archive import pack_files
 from tests.chartproof.ci.steps import CiRunner, Step, action_steps, gitlab_jobs
 from tests.support.archives import packed
 from tests.support.charts import CHARTS, helm_create
 from tests.support.clones import clone_project, commit, git
 from tests.support.files import write
+from tests.support.guide import read_page, section
+from tests.support.inline import CHART_YAML, write_chart
 from tests.support.web_server import index, serving
 
 REPOSITORY = Path(__file__).parents[3]
@@ -117,6 +122,24 @@ def check_values_folder(runner: CiRunner, url: str) -> None:
     _, check = action_steps(ACTION, {"changed-since": "HEAD"})
     assert runner.run(check, team).stdout.endswith("chartproof failed in: test\n")
     assert "shop 1.0.0 → 1.0.1" in (runner.folder / "summary.md").read_text()
+
+
+@pytest.mark.slow
+def test_action_with_the_guides_input_passes_a_chart_that_needs_a_plugin(tmp_path: Path) -> None:
+    dependency = "dependencies: [{name: part, version: 1.0.0, repository: 's3://charts'}]"
+    chart = write_chart(tmp_path / "mall", {"Chart.yaml": CHART_YAML + dependency}).path
+    commit(tmp_path)
+    archive = pack_files([("part/Chart.yaml", CHART_YAML.replace("shop", "part").encode())])
+    (chart / "charts").mkdir()
+    (chart / "charts/part-1.0.0.tgz").write_bytes(archive)
+
+    page = section(read_page("guides/chartproof/ci.md"), "Subcharts that need a plugin")
+    (step,) = yamlio.load(re.findall(r"```yaml\n(.*?)```", page, re.S)[0])
+    _, check = action_steps(ACTION, {"changed-since": "HEAD", **step["with"]})
+    variables = {**check.variables, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
+
+    script = ACTION.with_name("check.sh")
+    subprocess.run(["bash", script], cwd=tmp_path, env={**os.environ, **variables}, check=True)
 
 
 @pytest.mark.parametrize(
