@@ -17,6 +17,7 @@ InvalidName = tuple[FieldPath, str]
 """The path of an invalid name, and the problem."""
 
 _WORD = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
+_FINAL_CHECKSUM = re.compile(r"-[0-9a-f]{8,}$")
 
 
 @dataclass(frozen=True)
@@ -73,6 +74,14 @@ _FORMAT_BY_KIND = {
     "Job": _dns_subdomain(63),
 }
 _KINDS_WITH_ANY_NAME = {"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"}
+
+
+def without_checksum(name: str) -> str:
+    """Remove a final dash with 8 or more hex digits: `migrate-5f3a9c1e` becomes `migrate`.
+
+    Charts add such a checksum to the name of an object that can't change in place, such as a Job.
+    """
+    return _FINAL_CHECKSUM.sub("", name)
 
 
 def invalid_names(manifest: Manifest) -> Iterator[InvalidName]:

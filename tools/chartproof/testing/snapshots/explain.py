@@ -11,6 +11,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
+from chartproof.kubernetes.names import without_checksum
 from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.testing.snapshots.files import CRDS, Texts
 from chartproof.testing.snapshots.identity import by_file_name
@@ -25,6 +26,8 @@ Tracing parses the object many times, which takes minutes for a large CRD.
 """
 _CRD_ADVICE = ("To see how, run git diff. For a packaged subchart, compare `helm show crds`.",)
 _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
+_CHECKSUM_VARIABLE = re.compile(r"\benv\[\w*(?:checksum|hash|sha256)\w*\]\.value$", re.IGNORECASE)
+_OBJECT_NAME = re.compile(r"^metadata:\n  name: (.+)", re.MULTILINE)
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 
@@ -38,6 +41,7 @@ def explain(
     # This render only locates the fields, so it needs no real keys, which take seconds to generate.
     release = render_pinned(chart, case.values, case.options, FIXED)
     manifests = by_file_name(release.manifests, case.masks)
+    renames = dict(_renames(approved, rendered))
 
     for file, new in rendered.items():
         old = approved.get(file, b"").decode(errors="replace")
@@ -61,7 +65,7 @@ def explain(
             is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
-            yield Change("changed", _identify(path, diff), file, new.templates, lines)
+            yield Change("changed", _identify(path, diff, renames), file, new.templates, lines)
 
 
 def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
@@ -79,11 +83,35 @@ def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
     yield from (Change("removed CRD", (), name) for name in sorted(before - after))
 
 
-def _identify(path: FieldPath, diff: Sequence[Line]) -> tuple[str, ...]:
-    """Return a key that is equal for the same edit in two objects: its field and changed lines."""
+def _renames(approved: Mapping[str, bytes], rendered: Texts) -> Iterator[tuple[str, str]]:
+    """Yield the old and the new name of each object whose name ends in a new checksum."""
+    for file, snapshot in rendered.items():
+        old_names = _OBJECT_NAME.findall(approved.get(file, b"").decode(errors="replace"))
+        new_names = _OBJECT_NAME.findall(snapshot.text)
+        for old, new in zip(old_names, new_names, strict=False):
+            if old != new and without_checksum(old) == without_checksum(new):
+                yield old, new
+
+
+def _only_renames(diff: Sequence[Line], renames: Mapping[str, str]) -> bool:
+    """Return whether an edit only replaces old names of objects with their new names."""
+    removed = [line.text for line in diff if line.mark == OLD]
+    for old, new in renames.items():
+        removed = [text.replace(old, new) for text in removed]
+    return removed == [line.text for line in diff if line.mark == NEW]
+
+
+def _identify(path: FieldPath, diff: Sequence[Line], renames: Mapping[str, str]) -> tuple[str, ...]:
+    """Return a key that is equal for the same edit in two objects: its field and changed lines.
+
+    All edits that only apply `renames` get one key, because one changed value renames many hooks.
+    """
+    if "image" not in path and _only_renames(diff, renames):
+        return ("a checksum in a name",)
+
     lines = [str(line) for line in diff if line.mark in (OLD, NEW)]
     # Ignore checksums: one edit of a ConfigMap gives each case a different checksum.
-    if "annotations" in path:
+    if "annotations" in path or _CHECKSUM_VARIABLE.search(format_path(path)):
         lines = [_CHECKSUM.sub("", line) for line in lines]
 
     # Ignore a container's name, which often differs between objects. Keep the names of other list

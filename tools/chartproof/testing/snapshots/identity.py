@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from chartproof.chart.config.cases import Mask
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.kubernetes.names import without_checksum
 from chartproof.testing.snapshots.masks import NAME, covers
 
 _UNSAFE_IN_A_FILE_NAME = re.compile(r"[^a-z0-9._-]+")
@@ -18,6 +19,8 @@ class Identity(NamedTuple):
     """The fields that identify an object."""
 
     short_name: str
+    stable_name: str
+    """The short name without a checksum at its end."""
     kind: str
     name: str
     namespace: str
@@ -28,21 +31,26 @@ class Identity(NamedTuple):
     def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
         """Identify a manifest. If its name is masked, use the fixed part of the mask's pattern."""
         short_name, name = manifest.short_name, manifest.name
+        stable_name = manifest.shortened(without_checksum(name))
         for mask in masks:
             if NAME in mask.paths and covers(mask, manifest):
-                short_name = name = mask.object.partition("/")[2].replace("*", "").strip("-")
+                name = mask.object.partition("/")[2].replace("*", "").strip("-")
+                short_name = stable_name = name
                 break
 
         group, slash, _version = manifest.api_version.partition("/")
-        return cls(short_name, manifest.kind, name, manifest.namespace, group if slash else "core")
+        api_group = group if slash else "core"
+        return cls(short_name, stable_name, manifest.kind, name, manifest.namespace, api_group)
 
 
 def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
     """Return each object's file name without the suffix, such as `broker-statefulset`.
 
-    Collisions are resolved with the full name, the namespace or the API group. Exact duplicates
-    share a file.
+    Collisions are resolved with the name's checksum, the full name, the namespace or the API group.
+    Exact duplicates share a file.
     """
+    identities = tuple(_without_checksums(identities))
+
     by_short_name = defaultdict(set)
     for identity in identities:
         by_short_name[identity.short_name.lower(), identity.kind].add(identity)
@@ -62,6 +70,17 @@ def by_file_name(
     for name, manifest in zip(names, manifests, strict=True):
         files[name].append(manifest)
     return files
+
+
+def _without_checksums(identities: Sequence[Identity]) -> Iterator[Identity]:
+    """Drop the checksum from each short name, unless the checksum tells two objects apart."""
+    names = defaultdict(set)
+    for identity in identities:
+        names[identity.stable_name, identity.kind].add(identity.name)
+
+    for identity in identities:
+        is_unique = len(names[identity.stable_name, identity.kind]) == 1
+        yield identity._replace(short_name=identity.stable_name) if is_unique else identity
 
 
 def _file_name(identity: Identity, among: set[Identity]) -> str:

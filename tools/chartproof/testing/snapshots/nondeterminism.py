@@ -48,7 +48,10 @@ def _missing_masks(early: Release, late: Release, masks: Sequence[Mask]) -> list
     for name in sorted(first.keys() & second.keys()):
         for one, other in zip(first[name], second[name], strict=False):
             paths = differing_paths(masked(one, masks), masked(other, masks))
-            if pointers := tuple(map(format_pointer, paths)):
+            pointers = tuple(map(format_pointer, paths))
+            if NAME in pointers:  # The random part looks like a checksum, so the file is the same.
+                missing.append(_mask_random_name(one, other, masks))
+            elif pointers:
                 missing.append(Mask(_label(one), pointers))
     return missing
 
