@@ -95,3 +95,43 @@ def test_unknown_reference_is_an_input_error(run: Run, charts: Sequence[Path]) -
     ended = run("nowhere", charts[1])
     assert (ended.code, ended.out) == (2, "")
     assert ended.err.startswith("nowhere: no such file or folder; expected a folder, an archive,")
+
+
+def write_hooks(folder: Path, names: str, event: str = "pre-upgrade", image: str = "a") -> Path:
+    """Write a chart with a hook for each word in `names`."""
+    pods = {
+        f"templates/{name}.yaml": "apiVersion: v1\nkind: Pod\n"
+        f"metadata: {{name: {name}, annotations: {{helm.sh/hook: {event}}}}}\n"
+        f"spec: {{containers: [{{name: main, image: {image}}}]}}"
+        for name in names.split()
+    }
+    return write_chart(folder, pods).path
+
+
+def test_hook_with_a_new_checksum_in_its_name_shows_its_changes(run: Run, tmp_path: Path) -> None:
+    old = write_hooks(tmp_path / "old", "guard-0123abcd")
+    new = write_hooks(tmp_path / "new", "guard-4567abcd", "post-upgrade", "other-image")
+
+    report = run(old, new).out
+
+    assert "no longer runs" not in report
+    assert "runs at post-upgrade instead of pre-upgrade" in report
+    assert "guard-4567abcd" in report
+    assert "other-image" in report
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "removed"),
+    [
+        ("guard-0123abcd", "backup-0123abcd", 1),
+        ("guard-1", "guard-2", 1),
+        ("guard-0123abcd guard-4567abcd", "guard-4567abcd", 1),
+        ("guard-0123abcd guard-4567abcd", "guard-89abcdef", 2),
+        ("guard-0123abcd", "guard-4567abcd guard-89abcdef", 1),
+    ],
+)
+def test_unrelated_or_ambiguous_hooks_are_not_paired(
+    run: Run, tmp_path: Path, old: str, new: str, removed: int
+) -> None:
+    charts = write_hooks(tmp_path / "old", old), write_hooks(tmp_path / "new", new)
+    assert run(*charts, "--output", "json").out.count('"hook-removed"') == removed

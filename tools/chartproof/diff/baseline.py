@@ -32,8 +32,8 @@ def split_upgrade(
         elif key in baseline_by_key or key in new_by_key:
             between.append(resource)
 
-    routine = pair_objects(installed, between, may_be_renamed=True)
-    specific = pair_objects(between, new, may_be_renamed=True)
+    routine = pair_objects(installed, between)
+    specific = pair_objects(between, new)
     updated = tuple(match for match in specific.same if match.old.key in old_by_key)
     recreated = tuple(match for match in specific.same if match.old.key not in old_by_key)
     return routine, replace(specific, same=updated, recreated=recreated)

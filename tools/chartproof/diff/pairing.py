@@ -5,6 +5,7 @@ Helm identifies an object by group, kind, namespace and name, ignoring the API v
 """
 
 import base64
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
@@ -15,6 +16,7 @@ from chartproof import yamlio
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.comparison import FieldChange, field_changes
 from chartproof.kubernetes.defaults import only_changes_default
+from chartproof.kubernetes.names import without_checksum
 from chartproof.kubernetes.quantities import quantity
 from chartproof.kubernetes.scope import api_group, namespace_of
 from chartproof.paths import fields
@@ -133,24 +135,46 @@ def with_string_data_merged(body: Mapping[str, Any]) -> Mapping[str, Any]:
     return merged
 
 
-def pair_objects(
-    old: Sequence[Resource], new: Sequence[Resource], *, may_be_renamed: bool
-) -> Pairing:
-    """Pair objects, optionally detecting renames. Raises ManifestError."""
-    before = {resource.key: resource for resource in old}
-    after = {resource.key: resource for resource in new}
-    same = tuple(Pair(resource, after[key]) for key, resource in before.items() if key in after)
-    removed = [resource for key, resource in before.items() if key not in after]
-    added = [resource for key, resource in after.items() if key not in before]
+def pair_objects(old: Sequence[Resource], new: Sequence[Resource]) -> Pairing:
+    """Pair ordinary objects, and detect renames. Raises ManifestError."""
+    exact = _pair_by_key(
+        {resource.key: resource for resource in old}, {resource.key: resource for resource in new}
+    )
 
-    renamed = tuple(_find_renames(removed, added)) if may_be_renamed else ()
+    renamed = tuple(_find_renames(exact.removed, exact.added))
     paired = {id(resource) for pair in renamed for resource in pair}
     return Pairing(
-        same,
+        exact.same,
         renamed,
-        tuple(resource for resource in removed if id(resource) not in paired),
-        tuple(resource for resource in added if id(resource) not in paired),
+        tuple(resource for resource in exact.removed if id(resource) not in paired),
+        tuple(resource for resource in exact.added if id(resource) not in paired),
     )
+
+
+def pair_hooks(old: Sequence[Resource], new: Sequence[Resource]) -> Pairing:
+    """Pair hooks, ignoring a checksum at the end of a name unless it tells two hooks apart.
+
+    Other renames aren't detected, because unrelated hooks often look alike. Raises ManifestError.
+    """
+    most_per_release = Counter(map(_stable_key, old)) | Counter(map(_stable_key, new))
+
+    def key(hook: Resource) -> Key:
+        stable = _stable_key(hook)
+        return stable if most_per_release[stable] == 1 else hook.key
+
+    return _pair_by_key({key(hook): hook for hook in old}, {key(hook): hook for hook in new})
+
+
+def _stable_key(hook: Resource) -> Key:
+    """Return a hook's key with `-*` in place of a checksum, which equals no real hook's key."""
+    return hook.key._replace(name=f"{without_checksum(hook.key.name)}-*")
+
+
+def _pair_by_key(before: Mapping[Key, Resource], after: Mapping[Key, Resource]) -> Pairing:
+    same = tuple(Pair(resource, after[key]) for key, resource in before.items() if key in after)
+    removed = tuple(resource for key, resource in before.items() if key not in after)
+    added = tuple(resource for key, resource in after.items() if key not in before)
+    return Pairing(same, (), removed, added)
 
 
 def _find_renames(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:

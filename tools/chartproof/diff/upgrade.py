@@ -13,7 +13,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import Draw, render_pinned
 from chartproof.chart.rendering.release import Release
 from chartproof.diff.baseline import split_upgrade
-from chartproof.diff.pairing import Pairing, Resource, pair_objects, with_string_data_merged
+from chartproof.diff.pairing import Pairing, Resource, pair_hooks, with_string_data_merged
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.hooks import INSTALL, events, is_deleted
 
@@ -49,7 +49,7 @@ def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
     new = render_upgrade(installed, chart, case.values)
     baseline = _render_baseline(installed)
     routine, objects = split_upgrade(_objects(installed), _objects(baseline), _objects(new))
-    hooks = pair_objects(_hooks(baseline), _hooks(new), may_be_renamed=False)
+    hooks = pair_hooks(_hooks(baseline), _hooks(new))
     return Upgrade(case, installed, baseline, new, objects, routine, hooks)
 
 
