@@ -84,6 +84,11 @@ def without_checksum(name: str) -> str:
     return _FINAL_CHECKSUM.sub("", name)
 
 
+def is_label_value(value: Any) -> bool:
+    """Return whether Kubernetes accepts a value for a label."""
+    return isinstance(value, str) and not any(_LABEL_VALUE.check((), "the label", value))
+
+
 def invalid_names(manifest: Manifest) -> Iterator[InvalidName]:
     """Yield an object's invalid names, labels and keys."""
     if manifest.name and manifest.kind not in _KINDS_WITH_ANY_NAME:

@@ -19,6 +19,7 @@ from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
 from chartproof.testing.snapshots import files
+from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.location import read_pins
@@ -69,7 +70,7 @@ class Suite:
     def prerender(self, names: Sequence[str]) -> None:
         """Render cases in parallel. `check` reports any error."""
         with suppress(ChartproofError):
-            _ = self._chart  # Load the chart now, so that the threads don't each load it.
+            _ = self._chart, self._downloads  # Load these now, or each thread would load them.
             parallel_map(self._try_render, names)
 
     def check_masks(self, names: Collection[str]) -> list[Result]:
@@ -166,6 +167,10 @@ class Suite:
         self._check_not_packaged(chart)
         return with_pinned_version(chart) if self._pins.version else chart
 
+    @cached_property
+    def _downloads(self) -> Downloads | None:
+        return Downloads.find(self._chart, pins_version=self._pins.version)
+
     def _check_not_packaged(self, chart: Chart) -> None:
         """Raise InputError if the snapshots would become files of the chart."""
         if not (chart.source and self.snapshots.is_relative_to(self.folder.resolve())):
@@ -191,7 +196,7 @@ class Suite:
             app_version = self._chart.metadata.get("appVersion", "") if self._pins.version else ""
             case = self.cases[name]
             self._renders[name] = render_case(
-                self._chart, case, app_version, self._fixed_draw(name)
+                self._chart, case, app_version, self._fixed_draw(name), self._downloads
             )
         return self._renders.get(name, {})
 

@@ -15,23 +15,32 @@ from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.crds import CRD
 from chartproof.paths import dig
+from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
 from chartproof.testing.snapshots.identity import Identity, file_names
 from chartproof.testing.snapshots.masks import masked, matching_paths
-from chartproof.testing.snapshots.versions import without_app_version_label
+from chartproof.testing.snapshots.versions import without_app_version_label, without_version_labels
 from chartproof.testing.snapshots.writer import to_yaml
 
 _MAX_SCHEMA_LINES = 200
 
 
-def render_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
+def render_case(
+    chart: Chart,
+    case: Case,
+    app_version: str = "",
+    draw: Draw | None = None,
+    downloads: Downloads | None = None,
+) -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
     Raises the same errors as `render_snapshots`, or ChartproofError if an expected failure doesn't
     occur.
     """
     if case.expected_failure is None:
-        return render_snapshots(chart, case.values, case.options, case.masks, app_version, draw)
+        return render_snapshots(
+            chart, case.values, case.options, case.masks, app_version, draw, downloads
+        )
 
     failure = None
     try:
@@ -51,12 +60,14 @@ def render_snapshots(
     masks: tuple[Mask, ...] = (),
     app_version: str = "",
     draw: Draw | None = None,
+    downloads: Downloads | None = None,
 ) -> Texts:
     """Render a chart and return its snapshots by file name.
 
     Objects with the same file name become documents in that file. A version label that equals
-    `app_version` becomes a placeholder, and a `draw` gives random functions fixed results. Raises
-    the same errors as `render`, or ManifestError.
+    `app_version` becomes a placeholder, and a `draw` gives random functions fixed results. The
+    long files and version labels of `downloads` become placeholders too. Raises the same errors as
+    `render`, or ManifestError.
     """
     values, options = values or {}, options or RenderOptions()
     if draw:
@@ -65,7 +76,9 @@ def render_snapshots(
         release = render(chart, values, options)
 
     def serialize(documents: Sequence[Manifest]) -> list[_Serialized]:
-        return [entry for it in documents for entry in _serialize(it, masks, app_version)]
+        return [
+            entry for it in documents for entry in _serialize(it, masks, app_version, downloads)
+        ]
 
     objects = serialize(release.documents)
 
@@ -105,14 +118,20 @@ def _digests(crds: Sequence[_Serialized]) -> Text:
 
 @lru_cache(maxsize=4096)
 def _serialize(
-    document: Manifest, masks: tuple[Mask, ...], app_version: str
+    document: Manifest, masks: tuple[Mask, ...], app_version: str, downloads: Downloads | None
 ) -> tuple[_Serialized, ...]:
     """Serialize a document's objects. Cached, because cases render mostly the same documents."""
     serialized = []
     for manifest in document.objects():
         body = masked(manifest, masks)
-        if app_version:
+        if downloads:
+            body = downloads.without_copies(body)
+
+        if downloads and (metadata := downloads.metadata_of(manifest)):
+            body = without_version_labels(body, metadata)
+        elif app_version:
             body = without_app_version_label(body, app_version)
+
         if manifest.kind == CRD and isinstance(versions := dig(body, "spec", "versions"), list):
             body = {**body, "spec": {**body["spec"], "versions": [*map(_shortened, versions)]}}
         if body:

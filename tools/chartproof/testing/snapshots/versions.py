@@ -8,10 +8,12 @@ from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import repack
+from chartproof.kubernetes.names import is_label_value
 from chartproof.paths import each, fields
 
 PINNED_VERSION = "0.0.0"
 _APP_VERSION_LABEL = "app.kubernetes.io/version"
+_CHART_LABELS = ("helm.sh/chart", "chart")
 
 
 def with_pinned_version(chart: Chart) -> Chart:
@@ -42,5 +44,28 @@ def without_app_version_label(body: Mapping[str, Any], app_version: str) -> Mapp
     labels = fields(body, "metadata", "labels")
     if labels.get(_APP_VERSION_LABEL) != app_version:
         return body
-    labels = {**labels, _APP_VERSION_LABEL: "<appVersion>"}
+    return _with_label(body, _APP_VERSION_LABEL, "<appVersion>")
+
+
+def without_version_labels(body: Mapping[str, Any], chart: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Replace the exact versions of a downloaded chart in an object's own labels.
+
+    `chart` has the fields of Chart.yaml. An invalid label stays, because it fails the deployment.
+    """
+    version = str(chart["version"]).replace("+", "_")  # as in the helpers of `helm create`
+
+    for key, value in fields(body, "metadata", "labels").items():
+        if not is_label_value(value):
+            continue
+        if key in _CHART_LABELS and value.endswith(f"-{version}"):
+            body = _with_label(body, key, f"{value.removesuffix(version)}<version>")
+        elif key == _APP_VERSION_LABEL and value == chart.get("appVersion"):
+            body = _with_label(body, key, "<appVersion>")
+        elif key == _APP_VERSION_LABEL and value == version:
+            body = _with_label(body, key, "<version>")
+    return body
+
+
+def _with_label(body: Mapping[str, Any], key: str, value: str) -> Mapping[str, Any]:
+    labels = {**body["metadata"]["labels"], key: value}
     return {**body, "metadata": {**body["metadata"], "labels": labels}}
