@@ -1,0 +1,100 @@
+"""The tutorial "Test your values" works as written, against a chart repository on loopback."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from chartproof import yamlio
+from chartproof.publish.package import package
+from tests.support.clones import REPOSITORY, git
+from tests.support.guide import check_page, follow, read_page, section
+from tests.support.helm import homes
+from tests.support.publishing_pages import WEB
+from tests.support.tools import HELM4
+from tests.support.web_server import index, serving
+
+pytestmark = pytest.mark.slow
+
+FIRST_STEPS = (
+    "Name the chart",
+    "Add your environments",
+    "Take the snapshots",
+    "Check each pull request",
+)
+
+
+@pytest.fixture(scope="module")
+def page(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
+    """Publish two versions of our chart, and provide the page with their repository's address."""
+    folder = tmp_path_factory.mktemp("published")
+    with serving() as site:
+        names = {}
+        for version in ("1.0.0", "1.0.1"):
+            archive = package(REPOSITORY / "chart", folder, version=version, allow_dirty=True).path
+            site.pages[f"/{archive.name}"] = archive.read_bytes()
+            names[version] = archive.name
+
+        site.pages["/index.yaml"] = index(names, "rabbitmq-workers")
+        yield read_page("getting-started/test-your-values.md").replace(f"http://{WEB}", site.url)
+
+
+@pytest.fixture
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Provide the reader's empty folder."""
+    for name, text in homes(tmp_path / "helm").items():
+        monkeypatch.setenv(name, text)
+    for who in ("AUTHOR", "COMMITTER"):
+        monkeypatch.setenv(f"GIT_{who}_NAME", "Reader")
+        monkeypatch.setenv(f"GIT_{who}_EMAIL", "reader@example.com")
+
+    (tmp_path / "project").mkdir()
+    return tmp_path / "project"
+
+
+def check_deployment(text: str, project: Path) -> None:
+    """Follow a section that ends with Helm, which must render the consumer of the snapshots."""
+    without_cluster = text.replace("helm upgrade --install", "helm template")
+    outcomes = [*follow(without_cluster, project, str(HELM4.path().parent))]
+    assert [outcome.printed for outcome in outcomes if outcome.code] == []
+
+    snapshot = project / "tests/shop/snapshots/prod/consumer-deployment.yaml"
+    tested = yamlio.load(snapshot.read_text())
+    (deployed,) = (
+        body
+        for body in yamlio.load_all(outcomes[-1].printed)
+        if body and body["kind"] == "Deployment"
+        if body["metadata"]["name"] == tested["metadata"]["name"]
+    )
+    assert deployed["metadata"]["namespace"] == tested["metadata"]["namespace"]
+    assert deployed["spec"]["replicas"] == tested["spec"]["replicas"] == 8
+    assert deployed["spec"]["template"]["spec"] == tested["spec"]["template"]["spec"]
+
+
+@pytest.mark.needs("helm4")
+def test_reader_gets_from_an_empty_folder_to_deploying_what_was_tested(
+    page: str, project: Path
+) -> None:
+    for heading in FIRST_STEPS:
+        assert not any(check_page(section(page, heading), project)), heading
+
+    assert check_page(section(page, "Change a value"), project) == [0, 0, 0, 1, 0, 0, 0]
+    assert "50000" in git(project, "show", "--", "tests")
+
+    assert not any(check_page(section(page, "Upgrade the chart"), project))
+    check_deployment(section(page, "Deploy what you tested"), project)
+
+    check_deployment(section(page, "Add your Python workers"), project)
+    snapshots = project.glob("tests/shop/snapshots/prod/*")
+    assert any('print("booked", order)' in file.read_text() for file in snapshots)
+
+
+def test_wrapper_chart_for_argo_cd_and_flux_gets_its_nested_values(
+    page: str, project: Path
+) -> None:
+    git(project, "init")
+
+    assert check_page(section(page, "With Argo CD or Flux"), project) == [0, 0, 0, 0]
+
+    (broker,) = project.glob("tests/wrapper/snapshots/prod/*broker-statefulset.yaml")
+    assert yamlio.load(broker.read_text())["spec"]["replicas"] == 3
