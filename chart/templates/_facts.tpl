@@ -415,7 +415,7 @@ state: the reconciler's two input files, `desired` and `release`, and two checks
         "desired" $desired
         "release" $release
         "filesChecksum" $filesChecksum
-        "checksum" (print $filesChecksum (toJson $passwords) | sha256sum)) -}}
+        "checksum" (print (toJson $passwords) $desired $release | sha256sum)) -}}
 {{- end -}}
 
 {{/*
