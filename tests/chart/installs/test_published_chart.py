@@ -231,6 +231,7 @@ def test_diff_accepts_a_published_patch_release(
     result = diff(published.path, patch_release.path, "--strict", "--case=defaults")
 
     assert result.code == 0, result.out + result.err
+    assert "verdict: patch" in result.out
 
 
 def lines_without_links(chart: Chart, values: dict[str, Any]) -> list[str]:
