@@ -45,6 +45,8 @@ spec:
               value: '<masked>'
             - name: DEFAULT_ADMINISTRATOR
               value: admin
+            - name: FILES_CHECKSUM
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH
@@ -109,8 +111,8 @@ spec:
         - name: secrets
           projected:
             sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-reconciler
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
               - secret:
                   name: release-name-rabbitmq-workers-broker
                   items:

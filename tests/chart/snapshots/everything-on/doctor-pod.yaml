@@ -103,8 +103,8 @@ spec:
     - name: secrets
       projected:
         sources:
-          - secret:
-              name: orders-reconciler
+          - configMap:
+              name: orders-reconciler-state
               items:
                 - key: release.json
                   path: release.json

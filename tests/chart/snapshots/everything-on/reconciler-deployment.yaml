@@ -51,6 +51,8 @@ spec:
               value: '<masked>'
             - name: DEFAULT_ADMINISTRATOR
               value: root@orders
+            - name: FILES_CHECKSUM
+              value: '<masked>'
             - name: MANAGEMENT_URL
               value: http://orders-broker:15672
             - name: PYTHONPATH
@@ -178,8 +180,8 @@ spec:
         - name: secrets
           projected:
             sources:
-              - secret:
-                  name: orders-reconciler
+              - configMap:
+                  name: orders-reconciler-state
               - secret:
                   name: orders-broker
                   items:

@@ -43,6 +43,8 @@ spec:
           env:
             - name: CHECKSUM
               value: '<masked>'
+            - name: FILES_CHECKSUM
+              value: '<masked>'
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL
@@ -105,8 +107,8 @@ spec:
         - name: secrets
           projected:
             sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-reconciler
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
               - secret:
                   name: rabbitmq-management
                   items:

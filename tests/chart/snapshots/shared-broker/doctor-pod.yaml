@@ -78,8 +78,8 @@ spec:
     - name: secrets
       projected:
         sources:
-          - secret:
-              name: release-name-rabbitmq-workers-reconciler
+          - configMap:
+              name: release-name-rabbitmq-workers-reconciler-state
               items:
                 - key: release.json
                   path: release.json

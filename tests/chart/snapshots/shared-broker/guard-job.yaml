@@ -37,7 +37,7 @@ spec:
             - admin
             - admit
           env:
-            - name: CHECKSUM
+            - name: FILES_CHECKSUM
               value: '<masked>'
             - name: PYTHONPATH
               value: /code
@@ -85,8 +85,8 @@ spec:
         - name: secrets
           projected:
             sources:
-              - secret:
-                  name: release-name-rabbitmq-workers-guard
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
               - secret:
                   name: rabbitmq-management
                   items:

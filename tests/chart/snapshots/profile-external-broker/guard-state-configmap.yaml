@@ -1,9 +1,14 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-guard-state
+  annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '-1'
   labels:
-    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/component: guard
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
@@ -11,7 +16,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "",
@@ -31,7 +36,7 @@ stringData:
       ],
       "users": [
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -51,4 +56,3 @@ stringData:
       "vhost": "",
       "warnings": []
     }
-type: Opaque

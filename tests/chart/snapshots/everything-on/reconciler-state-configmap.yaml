@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: orders-reconciler
+  name: orders-reconciler-state
   annotations:
     example.com/owner: orders
   labels:
@@ -14,7 +14,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.6",
@@ -35,10 +35,10 @@ stringData:
         {"queues":["orders.urgent"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"40db8d87dc753d51006ff26d6c4e97c7156e5c71dab929473468ff70f7470919","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"orders-broker","tags":["administrator"],"username":"root@orders","usernameKey":"username"},
-        {"checksum":"18cf6a55af1de99eaf42eedf58ab04d049c05343be78e12738e6b79a0486f11d","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:orders\\.urgent)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|orders\\.new\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"orders-broker","tags":[],"username":"worker@orders","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"orders-broker","tags":["administrator"],"username":"root@orders","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:orders\\.urgent)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|orders\\.new\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"orders-broker","tags":[],"username":"worker@orders","usernameKey":"worker-username"}
       ],
-      "importSecret": "orders-definitions"
+      "importFrom": "orders-definitions"
     }
   release.json: |
     {
@@ -76,4 +76,3 @@ stringData:
         "broker.service.type is LoadBalancer without broker.tls.enabled: passwords and messages leave the cluster unencrypted."
       ]
     }
-type: Opaque

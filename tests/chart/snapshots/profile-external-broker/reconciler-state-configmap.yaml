@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,30 +11,27 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "",
       "policyPriority": 100,
       "vhosts": ["/"],
       "exchanges": [
-        {"name":"orders","type":"topic"}
       ],
       "queues": [
-        {"name":"default.release-name-rabbitmq-workers.helm-test","type":"quorum","vhost":"/"},
-        {"adopt":true,"deadLetter":{"enabled":true},"name":"invoices","type":"quorum","vhost":"/"}
+        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
-        {"arguments":{},"destination":"invoices","kind":"queue","routingKey":"order.placed","source":"orders","vhost":"/"}
       ],
       "policies": [
       ],
       "consumers": [
-        {"queues":["invoices"],"vhost":""}
+        {"queues":["test"],"vhost":""}
       ],
       "users": [
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -42,17 +39,15 @@ stringData:
       "consumed_queues": [
         [
           "",
-          "invoices"
+          "test"
         ]
       ],
       "hosts": [],
       "namespace": "default",
       "owner": "default.release-name-rabbitmq-workers",
       "queues": [
-        "default.release-name-rabbitmq-workers.helm-test",
-        "invoices"
+        "test"
       ],
-      "vhost": "shop/eu",
+      "vhost": "",
       "warnings": []
     }
-type: Opaque

@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -46,13 +46,13 @@ stringData:
         {"queues":["thumbnails"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"},"reports":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"},"reports":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
         {"passwordKey":"password","path":"users.billing","permissions":{"/":{"configure":"^$","read":"^orders$","write":"^$"},"reports":{"configure":"^weekly","read":".*","write":".*"}},"role":"billing","secret":"billing-rabbitmq","tags":[],"username":"billing","usernameKey":"login"},
-        {"checksum":"dbbbe2caca8455ad132c76d30be9f6f38a7276e50da962b1f4bd98637ce90584","passwordKey":"password","path":"users.prometheus","permissions":{},"role":"prometheus","secret":"release-name-rabbitmq-workers-broker-user-prometheus","tags":["monitoring"],"username":"prometheus@example.com","usernameKey":"username"},
-        {"checksum":"30f4b1d8304a91f8ace4f30d2b1101b3aa3139fc11a1f7d217bfbffb3edd8178","passwordKey":"password","path":"users.shop","permissions":{"/":{"configure":"^$","read":"^$","write":"^events$"}},"role":"shop","secret":"release-name-rabbitmq-workers-broker-user-shop","tags":[],"username":"shop","usernameKey":"username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test|thumbnails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|events|returns)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"users.prometheus","permissions":{},"role":"prometheus","secret":"release-name-rabbitmq-workers-broker-user-prometheus","tags":["monitoring"],"username":"prometheus@example.com","usernameKey":"username"},
+        {"passwordKey":"password","path":"users.shop","permissions":{"/":{"configure":"^$","read":"^$","write":"^events$"}},"role":"shop","secret":"release-name-rabbitmq-workers-broker-user-shop","tags":[],"username":"shop","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test|thumbnails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|events|returns)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -96,4 +96,3 @@ stringData:
         "workers.thumbnails consumes from thumbnails, and queues.thumbnails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."
       ]
     }
-type: Opaque

@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -20,7 +20,6 @@ stringData:
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -28,24 +27,19 @@ stringData:
       "policies": [
       ],
       "consumers": [
-        {"queues":["test"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"password","path":"users.app","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
       "broker": "release-name-rabbitmq-workers-broker",
       "closed_ports": [],
-      "consumed_queues": [
-        [
-          "/",
-          "test"
-        ]
-      ],
+      "consumed_queues": [],
       "has_generated_certificate": false,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
@@ -54,7 +48,6 @@ stringData:
       "owner": "chart",
       "plugins": [],
       "queues": [
-        "test",
         "test.helm-test"
       ],
       "version": "4.3.8",
@@ -62,4 +55,3 @@ stringData:
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]
     }
-type: Opaque

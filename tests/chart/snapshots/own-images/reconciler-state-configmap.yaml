@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -30,12 +30,12 @@ stringData:
       "consumers": [
       ],
       "users": [
-        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"9c1e9fe04ffceeee125d1e33bb973d664ae50704a4e49f262555f00df5a88eff","passwordKey":"password","path":"users.app","permissions":{"/":{"configure":"^(?:test)$","read":"^(?:test)$","write":"^(?:amq\\.default|test)$"}},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"password","path":"users.app","permissions":{"/":{"configure":"^(?:test)$","read":"^(?:test)$","write":"^(?:amq\\.default|test)$"}},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
         {"passwordKey":"password","path":"users.feed","permissions":{"/":{"configure":"^(?:test)$","read":"^(?:test)$","write":"^(?:amq\\.default|test)$"}},"role":"feed","secret":"feed-login","tags":[],"username":"feed","usernameKey":"username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -66,4 +66,3 @@ stringData:
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]
     }
-type: Opaque

@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-guard
+  name: release-name-rabbitmq-workers-guard-state
   annotations:
     argocd.argoproj.io/hook-delete-policy: HookFailed
     helm.sh/hook: pre-install,pre-upgrade
@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "",
@@ -39,7 +39,7 @@ stringData:
       ],
       "users": [
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -60,4 +60,3 @@ stringData:
       "vhost": "shop/eu",
       "warnings": []
     }
-type: Opaque

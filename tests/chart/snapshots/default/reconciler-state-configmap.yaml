@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -31,11 +31,10 @@ stringData:
         {"queues":["test"],"vhost":"/"}
       ],
       "users": [
-        {"passwordKey":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"admin-username"},
-        {"passwordKey":"keda-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"broker-credentials","tags":["monitoring"],"username":"scaler","usernameKey":"keda-username"},
-        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -60,8 +59,6 @@ stringData:
       ],
       "version": "4.3.8",
       "warnings": [
-        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "broker.service.type is LoadBalancer with broker.tls.plainListeners: it exposes amqp, management, metrics unencrypted. List only TLS ports, such as amqps, in broker.service.ports."
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]
     }
-type: Opaque

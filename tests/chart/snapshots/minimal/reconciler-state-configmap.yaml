@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.1.3",
@@ -30,10 +30,10 @@ stringData:
         {"queues":["test"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h)))$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h)))$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -66,4 +66,3 @@ stringData:
         "queueDefaults.deadLetter.enabled is false: a message that uses up its retries is dropped."
       ]
     }
-type: Opaque

@@ -1,14 +1,9 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-guard
-  annotations:
-    argocd.argoproj.io/hook-delete-policy: HookFailed
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: '-1'
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
-    app.kubernetes.io/component: guard
+    app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
@@ -16,27 +11,30 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "",
       "policyPriority": 100,
       "vhosts": ["/"],
       "exchanges": [
+        {"name":"orders","type":"topic"}
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
+        {"name":"default.release-name-rabbitmq-workers.helm-test","type":"quorum","vhost":"/"},
+        {"adopt":true,"deadLetter":{"enabled":true},"name":"invoices","type":"quorum","vhost":"/"}
       ],
       "bindings": [
+        {"arguments":{},"destination":"invoices","kind":"queue","routingKey":"order.placed","source":"orders","vhost":"/"}
       ],
       "policies": [
       ],
       "consumers": [
-        {"queues":["test"],"vhost":""}
+        {"queues":["invoices"],"vhost":""}
       ],
       "users": [
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -44,16 +42,16 @@ stringData:
       "consumed_queues": [
         [
           "",
-          "test"
+          "invoices"
         ]
       ],
       "hosts": [],
       "namespace": "default",
       "owner": "default.release-name-rabbitmq-workers",
       "queues": [
-        "test"
+        "default.release-name-rabbitmq-workers.helm-test",
+        "invoices"
       ],
-      "vhost": "",
+      "vhost": "shop/eu",
       "warnings": []
     }
-type: Opaque

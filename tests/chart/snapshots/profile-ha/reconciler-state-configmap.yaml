@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -20,8 +20,7 @@ stringData:
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
-        {"name":"test.helm-test","type":"quorum","vhost":"/"}
+        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
       ],
@@ -31,10 +30,10 @@ stringData:
         {"queues":["test"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h)))$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -50,7 +49,7 @@ stringData:
           "test"
         ]
       ],
-      "has_generated_certificate": false,
+      "has_generated_certificate": true,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
         "release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
@@ -60,10 +59,8 @@ stringData:
       "owner": "chart",
       "plugins": [],
       "queues": [
-        "test",
-        "test.helm-test"
+        "test"
       ],
       "version": "4.3.8",
       "warnings": []
     }
-type: Opaque

@@ -1,7 +1,7 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-reconciler
+  name: release-name-rabbitmq-workers-reconciler-state
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-stringData:
+data:
   desired.json: |
     {
       "version": "4.3.8",
@@ -37,12 +37,12 @@ stringData:
         {"queues":["orders","ledger","invoices.dead"],"vhost":"/"}
       ],
       "users": [
-        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"29f8912454408bd5204ca178f47dc31472bdf785378c7eada6cf04aeadde26ae","passwordKey":"password","path":"users.mailer","permissions":{"/":{"configure":"^$","read":"^(?:(?:mails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|invoices\\.dead)$","write":"^(?:amq\\.default)$"}},"role":"mailer","secret":"release-name-rabbitmq-workers-broker-user-mailer","tags":[],"username":"mailer","usernameKey":"username"},
-        {"checksum":"9bf7c834cc6e20c25607b1ec12cf1073e5d2479fcbb07df8be3e838309274390","passwordKey":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"release-name-rabbitmq-workers-broker","tags":["monitoring"],"username":"scaler","usernameKey":"scaler-username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:invoices|invoices\\.dead|ledger|orders)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|imports\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|imports)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"password","path":"users.mailer","permissions":{"/":{"configure":"^$","read":"^(?:(?:mails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|invoices\\.dead)$","write":"^(?:amq\\.default)$"}},"role":"mailer","secret":"release-name-rabbitmq-workers-broker-user-mailer","tags":[],"username":"mailer","usernameKey":"username"},
+        {"passwordKey":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"release-name-rabbitmq-workers-broker","tags":["monitoring"],"username":"scaler","usernameKey":"scaler-username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:invoices|invoices\\.dead|ledger|orders)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|imports\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|imports)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
-      "importSecret": ""
+      "importFrom": ""
     }
   release.json: |
     {
@@ -96,4 +96,3 @@ stringData:
         "workers.mails consumes from mails, and queues.mails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."
       ]
     }
-type: Opaque
