@@ -125,14 +125,14 @@ def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
 
 
 def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
-    """Return the properties for a retry, a dead letter or a redrive, without the retry count.
+    """Return the properties for a retry, a dead letter or a redrive, without our own counts.
 
     The headers with a dead letter's cause stay, since a handler of dead letters needs them in its
     own retries. Two properties move to headers: `expiration`, because the copy must not expire, and
     `user_id`, because the broker refuses one that isn't the publisher's.
     """
     copy = copy_for_forwarding(encoded)
-    copy.drop_headers(headers.RETRIES, *headers.DEATHS)
+    copy.drop_headers(headers.RETRIES, headers.CARRIED_DELIVERY_COUNT, *headers.DEATHS)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)
 

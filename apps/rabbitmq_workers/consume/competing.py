@@ -91,10 +91,6 @@ class CompetingConsumer(Consumer):
         self._prefetch.adjust(self._acks.last_session)
         super()._postpone(delivery, attempt)
 
-    def _wait_for_handler(self, run: Delivery) -> None:
-        self._prefetch.adjust(self._acks.last_session)  # It is 1 after reconnecting.
-        super()._wait_for_handler(run)
-
     def _isolate(self, delivery: Delivery) -> None:
         self._subscription.cancel(self._acks.last_session)
         self._to_isolate.append(delivery)

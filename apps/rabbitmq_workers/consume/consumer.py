@@ -12,14 +12,19 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
-from rabbitmq_workers.consume.delivery import Delivery, Outcome, identity, to_outcomes
+from rabbitmq_workers.consume.delivery import (
+    Delivery,
+    Outcome,
+    count_failed_deliveries,
+    to_outcomes,
+)
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription, inspect_queue
 from rabbitmq_workers.dispatch import NO_HANDLER
-from rabbitmq_workers.headers import DEATH, DELIVERY_COUNT, read_count
+from rabbitmq_workers.headers import DEATH
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.settings import ConsumerSettings
@@ -43,9 +48,7 @@ CANCELLED = (
 
 def may_be_poison(message: Message) -> bool:
     """Return True if the message's delivery count is high. Only quorum queues keep that count."""
-    if not message.redelivered:
-        return False
-    return read_count(message.headers, DELIVERY_COUNT) >= POISON_DELIVERY_COUNT
+    return count_failed_deliveries(message) >= POISON_DELIVERY_COUNT
 
 
 class Consumer(SessionListener, ABC):
@@ -73,11 +76,10 @@ class Consumer(SessionListener, ABC):
         self._stop_condition = stop_condition
 
         self._runs_may_overlap = runner.spec.handlers[0].is_periodic and options["concurrency"] > 1
-        is_blocked = self._is_run_blocked if self._runs_may_overlap else None
 
         self._acks = Acks(options["prefetch"], settings.audit)
         self.scheduler = RetryScheduler(
-            self.queue, self._acks, sender, self.keeps_order, is_blocked
+            self.queue, self._acks, sender, self.keeps_order, self._runs_may_overlap
         )
         self._failures = FailurePath(runner, self.scheduler, self._acks, sender, metrics)
         self._backlog = Backlog(options["batch"], options["batch_wait"])
@@ -134,9 +136,6 @@ class Consumer(SessionListener, ABC):
     def _postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         self.scheduler.postpone(delivery, attempt)
 
-    def _wait_for_handler(self, run: Delivery) -> None:
-        self.scheduler.requeue_when_unblocked(run)
-
     def _hold_back_run(self, delivery: Delivery) -> bool:
         """Skip a stale periodic run, or postpone one whose handler is busy. Returns True if so.
 
@@ -154,8 +153,8 @@ class Consumer(SessionListener, ABC):
             self._acks.flush()
             return True
 
-        accepted = self._find_accepted_runs(message.type)
-        if not accepted:
+        accepted = [*self._runner.deliveries, *self._backlog]
+        if not any(run.as_received().type == message.type for run in accepted):
             return False
 
         level = logging.DEBUG if DEATH in message.headers else logging.INFO  # It has waited before.
@@ -163,25 +162,9 @@ class Consumer(SessionListener, ABC):
         detail = "This run waits, because the handler's previous run hasn't ended yet."
         logs.event("postponed", level, **fields, detail=detail)
 
-        if message.redelivered and identity(message) in map(identity, accepted):
-            # Its own call may have cost the connection. A copy would lose the delivery count, so
-            # the run could repeat forever. Other runs can't wait here: they would use up the
-            # prefetch that the other handlers need.
-            self._wait_for_handler(delivery)
-        else:
-            due_at = time() + OVERLAP_WAIT_SECONDS
-            self._postpone(delivery, ScheduledAttempt(delivery.attempt, due_at))
+        due_at = time() + OVERLAP_WAIT_SECONDS
+        self._postpone(delivery, ScheduledAttempt(delivery.attempt, due_at))
         return True
-
-    def _find_accepted_runs(self, kind: str | None) -> list[Message]:
-        """Return the periodic runs of this message type that are running, or about to start."""
-        accepted = (each.as_received() for each in [*self._runner.deliveries, *self._backlog])
-        return [run for run in accepted if run.type == kind]
-
-    def _is_run_blocked(self, delivery: Delivery) -> bool:
-        """Return True if a periodic run can neither start nor be skipped yet."""
-        run = delivery.as_received()
-        return bool(self._find_accepted_runs(run.type)) and not is_stale(run)
 
     def _accept(self, delivery: Delivery) -> None:
         # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
@@ -205,7 +188,7 @@ class Consumer(SessionListener, ABC):
 
     def _run_alone(self, delivery: Delivery) -> None:
         """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
-        count = read_count(delivery.message.headers, DELIVERY_COUNT)
+        count = count_failed_deliveries(delivery.message)
         detail = (
             f"Workers have ended or lost their connection {count} times while they held this"
             " message, so it now runs alone. If this worker dies too, the message is the likely"
@@ -240,8 +223,6 @@ class Consumer(SessionListener, ABC):
 
         if not self._must_settle(delivery):
             self._metrics.stale.inc()  # The broker delivers it again.
-            if self._runs_may_overlap:
-                self._failures.record_lost_call(delivery)
         elif failure is None or result is Result.SKIPPED:
             self._acks.ack(delivery)
             if result is Result.HANDLED:

@@ -10,6 +10,7 @@ from zlib import crc32
 
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.dispatch import NO_HANDLER
+from rabbitmq_workers.headers import CARRIED_DELIVERY_COUNT, DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
 
 RESUMABLE = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
@@ -45,6 +46,14 @@ class Delivery(NamedTuple):
 def identity(message: Message) -> str:
     """Return a key that identifies a message across redeliveries, even if it has no id."""
     return f"{message.id} {crc32(message.body)}"  # `hash` would differ after a restart.
+
+
+def count_failed_deliveries(message: Message) -> int:
+    """Return a quorum queue's delivery count, plus the count that a periodic run's copy carries."""
+    count = read_count(message.headers, CARRIED_DELIVERY_COUNT)
+    if message.redelivered:
+        count += read_count(message.headers, DELIVERY_COUNT)
+    return count
 
 
 class Failure(NamedTuple):

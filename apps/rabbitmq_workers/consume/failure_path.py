@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import socket
-from collections import Counter
 from collections.abc import Hashable, Iterable
 from datetime import UTC, datetime
 from functools import partial
@@ -15,7 +14,7 @@ from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_at
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
+from rabbitmq_workers.consume.delivery import Delivery, Failure, count_failed_deliveries, identity
 from rabbitmq_workers.consume.retry_scheduler import (
     MAX_REMEMBERED,
     Copies,
@@ -39,11 +38,12 @@ CONSUMER_TIMED_OUT = (
     " `workers values` or `workers definitions` again, which raises the consumer timeout to match."
     " If the message was waiting behind other messages, lower MQ_PREFETCH instead."
 )
-MAX_LOST_CALLS = 10
-"""How many calls of one periodic run may lose their connection in this worker."""
+MAX_LOST_CALLS = 6
+"""The failed deliveries that end a periodic run that has waited, like a delivery limit of 5."""
 TOO_MANY_LOST_CALLS = (
-    f"This worker lost its connection during {MAX_LOST_CALLS} calls of this run. If the handler"
-    ' holds the GIL for a long time, give it the option pool="processes".'
+    f"Workers have ended or lost their connection {MAX_LOST_CALLS} times while they held this run."
+    " Check whether the handler crashes its pod, for example by running out of memory. If the"
+    ' handler holds the GIL for a long time, give it the option pool="processes".'
 )
 
 
@@ -69,7 +69,6 @@ class FailurePath:
         self._dead_letters = Copies(sender, acks)
         self._dispatcher = runner.dispatcher
         self._timed_out: set[Hashable] = set()
-        self._lost_calls: Counter[Hashable] = Counter()
 
     @property
     def in_flight(self) -> int:
@@ -85,8 +84,7 @@ class FailurePath:
         elif self._timed_out and message.redelivered and identity(message) in self._timed_out:
             self._timed_out.remove(identity(message))
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
-        elif self._lost_calls and self._lost_calls[_run_key(message)] >= MAX_LOST_CALLS:
-            del self._lost_calls[_run_key(message)]
+        elif _has_lost_too_many_calls(message):
             error = Reject(TOO_MANY_LOST_CALLS)
         else:
             return None
@@ -116,16 +114,6 @@ class FailurePath:
         if len(self._timed_out) > MAX_REMEMBERED:
             self._timed_out.clear()
         self._timed_out.update(identity(delivery.as_received()) for delivery in running)
-
-    def record_lost_call(self, run: Delivery) -> None:
-        """Count a call of a periodic run that lost its connection, so that the run's repeats end.
-
-        The queue's delivery limit isn't enough. If the redelivery finds the handler busy with
-        another run, it waits as a copy, whose delivery count starts again at 0.
-        """
-        if len(self._lost_calls) > MAX_REMEMBERED:
-            self._lost_calls.clear()
-        self._lost_calls[_run_key(run.as_received())] += 1
 
     def tick(self) -> None:
         """Check for stalled copies. If a dead letter's copy is stalled, stop waiting for it."""
@@ -214,9 +202,10 @@ def annotate(
     return copy
 
 
-def _run_key(run: Message) -> Hashable:
-    """Return a key that stays the same in a run's copies, and changes when the run is redriven."""
-    return identity(run), headers.read_count(run.headers, headers.REDRIVES)
+def _has_lost_too_many_calls(message: Message) -> bool:
+    """Apply a delivery limit to a periodic run whose full count the broker no longer knows."""
+    is_copy = headers.CARRIED_DELIVERY_COUNT in message.headers
+    return is_copy and count_failed_deliveries(message) >= MAX_LOST_CALLS
 
 
 def _encode(text: str) -> bytes:

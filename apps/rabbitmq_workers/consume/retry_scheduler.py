@@ -14,7 +14,7 @@ from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.delivery import Delivery, identity
+from rabbitmq_workers.consume.delivery import Delivery, count_failed_deliveries, identity
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.telemetry import logs
 
@@ -25,8 +25,6 @@ MAX_EXPORTED = 100
 """How many remembered attempts survive a restart. They must fit into an environment variable."""
 COPY_AGAIN_SECONDS = 30.0
 """How often to try again to move a message that waits in the worker to a delay queue."""
-HOLD_POLL_SECONDS = 0.2
-"""How often to check whether a periodic run that the worker holds can start."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
 """Limits on the messages that a worker holds beyond its prefetch while their copies are stalled."""
@@ -56,19 +54,14 @@ class RetryScheduler:
     the queue, so it holds up no other message. With `keeps_order`, a retry waits in the worker
     instead, and so keeps its place.
 
-    `is_run_blocked` is only for queues whose periodic runs may overlap. It returns True for a run
-    that has to wait for its handler.
+    With `runs_may_overlap`, periodic runs also wait here for their handler. Such a run's copy
+    carries its delivery count, or a run that crashes its worker could repeat forever.
     """
 
     def __init__(
-        self,
-        queue: str,
-        acks: Acks,
-        sender: Sender,
-        keeps_order: bool,
-        is_run_blocked: Callable[[Delivery], bool] | None = None,
+        self, queue: str, acks: Acks, sender: Sender, keeps_order: bool, runs_may_overlap: bool
     ) -> None:
-        self._is_run_blocked = is_run_blocked
+        self._runs_may_overlap = runs_may_overlap
         self._keeps_order = keeps_order
         self._queue = queue
         self._acks = acks
@@ -87,7 +80,7 @@ class RetryScheduler:
 
     @property
     def held(self) -> int:
-        """How many messages wait in the worker: for their due time, handler or stalled copy."""
+        """How many messages wait in the worker, for their due time or for a stalled copy."""
         return len(self._waiting) + len(self._copies.stalled)
 
     def find_attempt(self, message: Message) -> ScheduledAttempt:
@@ -128,23 +121,6 @@ class RetryScheduler:
             self._wait(delivery, attempt, may_copy=False)
         else:
             self._copy_to_delay_queue(delivery, attempt)
-
-    def requeue_when_unblocked(self, delivery: Delivery) -> None:
-        """Requeue a message. If it is a blocked periodic run, first hold it until it can start.
-
-        Unlike a copy, the run keeps its delivery count. It doesn't start straight from here,
-        because the wait has used up part of the broker's consumer timeout.
-        """
-        if not (self._is_run_blocked and self._is_run_blocked(delivery)):
-            self._acks.requeue([delivery])
-            return
-
-        def on_timer() -> None:
-            if self._waiting.pop(delivery.tag, None):
-                self.requeue_when_unblocked(delivery)
-
-        self._waiting[delivery.tag] = delivery
-        self._acks.last_session.call_later(HOLD_POLL_SECONDS, on_timer)
 
     def send_to_tail(self, delivery: Delivery) -> None:
         """Move an unfinished message to the tail of the queue, by publishing a copy.
@@ -209,6 +185,10 @@ class RetryScheduler:
         if hop.expiration:
             copy.set_expiration(hop.expiration)
 
+        is_waiting_run = self._runs_may_overlap and attempt.number == delivery.attempt
+        if is_waiting_run and (count := count_failed_deliveries(delivery.message)):
+            copy.set_header(headers.CARRIED_DELIVERY_COUNT, count)
+
         then = partial(self._on_copied, delivery, attempt)
         self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, hop.queue, then)
 
@@ -231,21 +211,22 @@ class RetryScheduler:
     def _wait(self, delivery: Delivery, attempt: ScheduledAttempt, may_copy: bool) -> None:
         """Hold a message in the worker, and requeue it once it is due.
 
-        With `may_copy`, periodically try to move it to a delay queue instead.
+        With `may_copy`, periodically try to move it to a delay queue instead, or to the queue's
+        tail once it is due.
         """
         seconds = attempt.due_at - time()
         if seconds <= 0:
-            self.requeue_when_unblocked(delivery)
+            self._acks.requeue([delivery])
             return
 
         def on_timer() -> None:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
 
-            # A periodic run can wait many times, and before RabbitMQ 4.3 each requeue counts as a
-            # failed delivery. So copy a run even when it is due, which sends it to the tail.
-            may_wait_again = self._is_run_blocked is not None
-            if may_copy and (may_wait_again or time() < attempt.due_at):
+            # Before RabbitMQ 4.3 each requeue counts as a failed delivery. So copy a message even
+            # when it is due, unless it must keep its place.
+            may_go_to_tail = self._runs_may_overlap or not self._keeps_order
+            if may_copy and (may_go_to_tail or time() < attempt.due_at):
                 self._copy_to_delay_queue(delivery, attempt)
             else:
                 self._wait(delivery, attempt, may_copy)

@@ -104,6 +104,21 @@ def test_retry_that_this_worker_did_not_schedule_does_not_block_the_queue(
     assert harness.delayed("10m") == 1
 
 
+def test_early_message_keeps_its_place_without_delay_queues(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    worker = harness.start("run", handler="scripted:handle", single_active_consumer=True)
+    worker.wait_for("connected")
+
+    headers = {"x-due-at": int((time.time() + 0.5) * 1000)}
+    harness.publish(b"first", properties=BasicProperties(headers=headers))
+    harness.publish(b"second")
+
+    wait_until(lambda: len(handled([worker])) == 2)
+    assert handled([worker]) == [b"first", b"second"]
+
+
 def test_own_retry_keeps_its_place_after_a_cut_connection(
     harness: WorkerHarness, kind: str
 ) -> None:

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from pika import BasicProperties
 
 from rabbitmq_workers import Publisher
 from rabbitmq_workers.periodic import create_run
@@ -146,6 +147,65 @@ def test_run_whose_redeliveries_reach_another_busy_worker_ends_as_a_dead_letter(
     assert (len(worker.find("started")), shop.first.dead_letters) == (limit, 1)
 
 
+@pytest.mark.parametrize("cuts", [4, 6])
+def test_run_with_many_cuts_during_one_call_is_repeated_beside_the_other_handler(
+    shop: AppHarness, proxy: FaultProxy, cuts: int
+) -> None:
+    shop.first.redeclare(5)  # As in the chart.
+    # With a shorter wait, the cuts would often hit the run on its way through the worker.
+    source = f"{APP}rabbitmq_workers.consume.consumer.OVERLAP_WAIT_SECONDS = 1"
+    worker = shop.run(source, url=proxy.url, reconnect_wait=0.1)
+    publish(shop, "export", "daily")
+    worker.wait_for("started")
+
+    for cut in range(1, cuts + 1):
+        proxy.cut()
+        wait_for_count(worker, "connected", cut + 1)
+        worker.until(lambda: shop.first.delayed("5s"), "the redelivery in the delay queue", 30)
+    finish_calls(shop, worker, 1)
+
+    wait_for_count(worker, "started", 2)
+    assert_heartbeats_run(shop, worker)
+    assert (worker.find("isolating"), shop.first.dead_letters) == ([], 0)
+
+
+def test_two_overlapping_runs_that_crash_their_pods_end_as_dead_letters(shop: AppHarness) -> None:
+    shop.first.declare_delay_queues()
+    source = f"{APP}rabbitmq_workers.consume.failure_path.MAX_LOST_CALLS = 2"
+    pods = {}
+    for run in "ab":
+        publish(shop, "export", run)
+        pods[run] = shop.run(source, log_level="debug")
+        wait_for_count(pods[run], "started", 1, id=run)
+
+    for run, other in ("ab", "ba"):
+        pods[run].signal(signal.SIGKILL)
+        wait_for_count(pods[other], "postponed", 1, id=run)
+        pods[run] = shop.run(source, log_level="debug")
+        wait_for_count(pods[run], "started", 1, id=run)
+
+    pods["a"].signal(signal.SIGKILL)
+    wait_for_count(pods["b"], "dead_lettered", 1, id="a")
+    pods["b"].signal(signal.SIGKILL)
+    survivor = shop.run(source)
+    wait_for_count(survivor, "dead_lettered", 1, id="b")
+
+    assert not survivor.find("started")
+    for properties, _ in shop.first.fetch(shop.first.dead):
+        assert "x-carried-delivery-count" not in (properties.headers or {})
+
+
+def test_retry_of_a_run_starts_without_the_carried_delivery_count(shop: AppHarness) -> None:
+    source = APP.replace("-> None: ...", "-> None: raise ValueError")
+    properties = BasicProperties(type="heartbeat", headers={"x-carried-delivery-count": 5})
+    shop.first.publish(b"{}", properties=properties)
+
+    worker = shop.run(source, retries=1)
+
+    worker.wait_for("dead_lettered", attempts=2)
+    assert len(worker.find("isolating")) == 1
+
+
 def test_heartbeat_runs_after_a_cut_and_a_shutdown_gives_the_waiting_runs_back(
     shop: AppHarness, proxy: FaultProxy
 ) -> None:
@@ -195,20 +255,3 @@ def test_runs_without_delay_queues_outwait_the_delivery_limit_and_let_a_heartbea
     assert_heartbeats_run(old_shop, worker)
     finish_calls(old_shop, worker, 3)
     assert sorted(line["id"] for line in worker.find("started")) == [*"abc"]
-
-
-def test_run_that_the_worker_may_not_copy_waits_in_the_worker_and_then_runs(
-    old_shop: AppHarness,
-) -> None:
-    broker = old_shop.first.broker
-    broker.add_user("reader", "secret", read_write="^test-")
-    publish(old_shop, "export", *"ab")
-    worker = old_shop.run(APP, url=broker.url("reader", "secret"), prefetch=3)
-    worker.wait_for("no_delay_queues")
-
-    # This run turns stale after more waits than the delivery limit would allow.
-    publish(old_shop, "export", "late", stale_in=3)
-    wait_for_count(worker, "skipped", 1)
-
-    finish_calls(old_shop, worker, 2)
-    assert [line["id"] for line in worker.find("started")] == [*"ab"]
