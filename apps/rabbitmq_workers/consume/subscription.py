@@ -177,6 +177,13 @@ def inspect_queue(session: Session) -> None:
                 " instead."
             )
             session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
+        elif "arg 'durable'" in reply:
+            detail = (
+                f"The queue {queue!r} isn't durable, so RabbitMQ deletes the queue and its messages"
+                " when the broker restarts, and workers don't declare it again. To keep both, use a"
+                " queue that is declared with durable=True."
+            )
+            logs.event("not_durable", logging.WARNING, queue=queue, detail=detail)
         elif "'auto_delete'" in reply:
             detail = (
                 f"RabbitMQ deletes the queue {queue!r} and its messages when its last consumer"

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
+from devcluster.host.broker import CLIENT_SETTINGS, install_newest
 from rabbitmq_workers.runtime.shutdown import Exit
+from tests.support.broker import Broker
 from tests.support.harness import WorkerHarness
 
 
@@ -28,6 +32,31 @@ def test_auto_delete_queue_is_consumed_with_a_warning(
     assert consumer.exit_code() == 0
     assert len(consumer.handled) == 200
     assert consumer.find("auto_delete", queue=harness.queue)
+
+
+@pytest.fixture
+def lenient_harness() -> Iterator[WorkerHarness]:
+    """Provide a broker that, like the chart's, accepts queues that aren't durable."""
+    with Broker(replace(install_newest(), defaults="\n".join([*CLIENT_SETTINGS, ""]))) as broker:
+        harness = WorkerHarness(broker)
+        yield harness
+        harness.end()
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_queue_that_is_not_durable_is_consumed_with_a_warning(
+    lenient_harness: WorkerHarness,
+) -> None:
+    harness = lenient_harness
+    with harness.broker.channel() as channel:
+        channel.queue_declare(harness.queue, durable=False)
+    harness.produce(1)
+
+    consumer = harness.start("run")
+
+    consumer.until(lambda: consumer.find("not_durable", queue=harness.queue), "the warning", 30)
+    consumer.until(lambda: consumer.handled, "the message")
 
 
 @pytest.mark.needs("broker")
