@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import getpass
 import glob
 import logging
 import os
@@ -24,9 +25,7 @@ EXIT_TIMEOUT_SECONDS = 3.0
 
 def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     """Run a command, report its error and exit."""
-    # A container's user without an account gets HOME=/, where no library can write its cache.
-    if os.environ.get("HOME") == "/":
-        os.environ["HOME"] = "/tmp"  # noqa: S108 - a container has its own /tmp
+    complete_user_variables()
 
     restart.prepare()
     if restart.inherited:
@@ -52,6 +51,19 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
         code = Exit.FAILED
 
     _exit(code)
+
+
+def complete_user_variables() -> None:
+    """Set HOME and USER for a container's user that has no account."""
+    # Such a user gets HOME=/, where no library can write its cache.
+    if os.environ.get("HOME") == "/":
+        os.environ["HOME"] = "/tmp"  # noqa: S108 - a container has its own /tmp
+
+    # Some libraries, such as aiomysql, ask for the user's name when they are imported.
+    try:
+        getpass.getuser()
+    except (KeyError, OSError):  # KeyError before Python 3.13
+        os.environ["USER"] = "worker"
 
 
 def _exit(code: Exit) -> NoReturn:

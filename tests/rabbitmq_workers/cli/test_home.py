@@ -1,11 +1,15 @@
-"""Libraries can write their caches to the home folder of a container's user."""
+"""Libraries find a writable home folder and a name for a container's user."""
 
+import getpass
+import os
 from pathlib import Path
 
 import pytest
 
+from rabbitmq_workers.cli.process import complete_user_variables
 from tests.support import program
 
+UID_WITHOUT_ACCOUNT = 1_234_567
 APP = """\
 import pathlib, rabbitmq_workers
 
@@ -28,3 +32,24 @@ def test_home_is_replaced_before_the_apps_import_only_if_it_is_the_root_folder(
 
     assert done.returncode == 0, done.stderr
     assert (tmp_path / "home.txt").read_text() == expected
+
+
+@pytest.mark.parametrize(
+    ("uid", "variables", "expected"),
+    [
+        (UID_WITHOUT_ACCOUNT, {"HOME": "/"}, "worker"),
+        (UID_WITHOUT_ACCOUNT, {"HOME": "/home/shop"}, "worker"),
+        (UID_WITHOUT_ACCOUNT, {"USER": "shop"}, "shop"),
+        (0, {}, "root"),
+    ],
+)
+def test_user_gets_a_name_only_if_it_has_none(
+    monkeypatch: pytest.MonkeyPatch, uid: int, variables: dict[str, str], expected: str
+) -> None:
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "getuid", lambda: uid)
+        patch.setattr(os, "environ", dict(variables))
+
+        complete_user_variables()
+
+        assert getpass.getuser() == expected
