@@ -257,7 +257,12 @@ class Publishing:
     correlation_id: str | None = None
     """The id that matches a reply to its request."""
     priority: int | None = None
-    """Higher priorities are delivered first. The range depends on the queue type and version."""
+    """Higher priorities are delivered first. Give urgent messages 5 or more.
+
+    According to RabbitMQ's docs on quorum queues, a message without a priority counts as 4 on
+    RabbitMQ 4.3, so it overtakes the priorities 1 to 3. RabbitMQ 4.0 to 4.2 know only two levels:
+    normal, and 5 or more. A classic queue ignores priorities unless it has `x-max-priority`.
+    """
     expiration: float | None = None
     """How many seconds the message may wait in a queue before it is dropped or dead-lettered."""
     content_encoding: str | None = None
