@@ -32,6 +32,7 @@ from rabbitmq_workers.tasks import TaskDecorator, TaskSpec, attach_sender
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
+"""The types of exchange that an app can declare."""
 
 DEAD_SUFFIX = ".dead"
 """The dead-letter queue and exchange of `orders` are both `orders.dead`."""
@@ -161,7 +162,8 @@ class App:
             instead of yielding. If it fails, the worker exits with code 1.
         message_context: Like `lifespan`, but it wraps each call of a handler, for example in
             Flask's app context. It may take the `Message`, or a batch's list of them. If it fails,
-            the message fails too. It can't suppress a handler's exception.
+            the message fails too. It can't suppress a handler's exception. For an example, see
+            `MessageContext`.
 
     Handlers run in other threads or tasks than the lifespan. So share a pool with them, and not a
     context variable or a connection that belongs to one thread. An async lifespan runs on the event

@@ -28,7 +28,50 @@ from rabbitmq_workers.runtime import loader
 Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
 _ManagerOrGenerator: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
 Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+"""A function that opens what the handlers share, yields once, and then cleans up.
+
+Pass the function to `App` as `lifespan`. The function takes no arguments, or the app. It may be
+async, and may return a context manager instead of yielding.
+
+Example:
+    ```python
+    from concurrent.futures import ThreadPoolExecutor
+
+    from rabbitmq_workers import App
+
+    shared = {}
+
+    def lifespan():
+        with ThreadPoolExecutor() as pool:
+            shared["pool"] = pool
+            yield
+
+    app = App(lifespan=lifespan)
+    ```
+"""
 MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+"""A function like a `Lifespan`, which wraps each call of a handler.
+
+Pass the function to `App` or to a decorator as `message_context`. The function takes no arguments,
+or the `Message`, or a batch's list of messages. For example, to give each call its own Flask app
+context, write `App(message_context=flask_app.app_context)`.
+
+Example:
+    ```python
+    import time
+
+    from rabbitmq_workers import App, Message
+
+    def measure(message: Message):
+        started = time.monotonic()
+        try:
+            yield
+        finally:
+            print(f"{message.id} took {time.monotonic() - started:.1f} s")
+
+    app = App(message_context=measure)
+    ```
+"""
 
 VARIABLE = "MQ_HANDLER"
 TYPES = "a pydantic model, a dataclass, dict, str, bytes or Message, or a list such as list[dict]"

@@ -209,7 +209,7 @@ If you publish a `Message`, its body, content type, content encoding and type ar
 
 
 class Properties(TypedDict, total=False):
-    """The optional fields of Publishing, as keyword arguments."""
+    """The optional fields of `Publishing`, as keyword arguments."""
 
     id: str | None
     headers: Mapping[str, Any] | None

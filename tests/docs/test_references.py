@@ -64,6 +64,31 @@ def test_api_page_has_a_heading_for_each_public_name_and_each_of_its_links() -> 
     assert set(re.findall(r"\]\(#(.*?)\)", page)) <= headings_by_anchor(page).keys()
 
 
+def test_api_page_links_to_no_anchor_that_two_headings_share() -> None:
+    page = read_page("reference/api.md")
+    headings = re.findall(r"^##.*", page, re.M)
+    anchors = [anchor for heading in headings for anchor in headings_by_anchor(heading)]
+
+    linked = re.findall(r"\]\(#(.*?)\)", page)
+
+    assert [anchor for anchor in linked if anchors.count(anchor) > 1] == []
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "See [`Payload`](#payload)",
+        "Like [`publish`](#memorybrokerpublish)",
+        "**Types:** [`SendOptions`](#sendoptions)",
+        "\n- `exchange`: ",
+        "\nasync send_async(",
+        "\nsend(",
+    ],
+)
+def test_api_page_links_names_but_not_parameters_and_marks_async_functions(text: str) -> None:
+    assert text in read_page("reference/api.md")
+
+
 @pytest.mark.parametrize("command", ["chartproof publish", "workers tick", "workers dead purge"])
 def test_command_page_reaches_the_last_subcommand(command: str) -> None:
     assert f"\n## {command}\n" in command_pages.page(command.split()[0])

@@ -13,6 +13,7 @@ from jinja2 import ChoiceLoader, Environment, FileSystemLoader, PackageLoader
 
 from rabbitmq_workers import options
 from rabbitmq_workers.payloads import type_name
+from scripts.api_links import link_names
 
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs/reference/api.md"
@@ -51,7 +52,7 @@ def page() -> str:
 
     outline = environment.get_template("api.md.jinja")
     text = outline.render(document=partial(_document, environment, package))
-    return re.sub(r"\n{3,}", "\n\n", text).strip() + "\n"
+    return re.sub(r"\n{3,}", "\n\n", link_names(text)).strip() + "\n"
 
 
 def _document(
@@ -78,8 +79,9 @@ class PlainAttributes(griffe.Extension):
             attribute.value = repr(defaults[name]) if name in defaults else None
 
     def on_attribute_instance(self, *, attr: griffe.Attribute, **_others: Any) -> None:
-        """Hide the expression that `__init__` assigns, which would look like a default."""
-        if attr.labels == {"instance-attribute"}:
+        """Hide what `__init__` assigns, which would look like a default, and private names."""
+        has_private_name = re.search(r"\b_[A-Z]", str(attr.value))
+        if attr.labels == {"instance-attribute"} or has_private_name:
             attr.value = None
 
 
