@@ -1,4 +1,4 @@
-"""docs/getting-started/own-images.md, step by step on one release, with two Go programs."""
+"""docs/getting-started/own-images.md, step by step on one release, with the plain pika example."""
 
 from __future__ import annotations
 
@@ -12,15 +12,23 @@ import pytest
 from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.support.own_images import FULLNAME, PAGE, load_images, queue_types
+from tests.cluster.support.own_images import (
+    FULLNAME,
+    PAGE,
+    WITH_GO_PRODUCER,
+    load_go_producer,
+    load_images,
+    queue_types,
+)
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for
 from tests.support.commands import shell_lines
 from tests.support.guide import section
 from tests.support.tools import KUBECTL
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go")]
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go", "packages")]
 
+PRODUCERS = "--selector app.kubernetes.io/component=producer"
 CONSUMERS = "--selector app.kubernetes.io/component=consumer"
 DOCTOR = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
 
@@ -29,9 +37,9 @@ DOCTOR = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
 def user(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     """Provide a Reader after the guide's install step.
 
-    A crashing image is loaded first, to prove that `make load` replaces an image with the same tag.
+    A wrong image is loaded first, to prove that `make load` replaces an image with the same tag.
     """
-    load_images(consumer_command="crash")
+    load_go_producer("my-consumer:1")
     load_images()
 
     user = reader(cluster, "own-images", tmp_path_factory.mktemp("own-images"))
@@ -93,19 +101,21 @@ def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
     with port_forward(user):
         user.run_page(section(PAGE, "Dead letters"), MQ_URL=url, MQ_PASSWORD=password)
 
-    wait_for(lambda: user.run(f"kubectl logs --tail=-1 {CONSUMERS}").count("failed not JSON") == 2)
+    wait_for(lambda: user.run(f"kubectl logs --tail=-1 {CONSUMERS}").count("invalid JSON") == 2)
     wait_for(lambda: "own-images.md#dead-letters" in user.run(DOCTOR))
 
 
 def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader) -> None:
+    load_go_producer()  # It declares its queue as soon as it starts.
     healthy = consumer_pods(user)
-    upgrade = "helm upgrade own ./chart -f own.yaml --set 'consumer.command={/client,crash}'"
-    upgrade += " --set producer.queue=added"  # The producer declares it as soon as it starts.
+    upgrade = "helm upgrade own ./chart -f own.yaml --set 'consumer.command={python,missing.py}'"
+    upgrade += f" {WITH_GO_PRODUCER} --set producer.queue=added"
 
     assert f"{FULLNAME}-consumer" in user.run(f"{upgrade} --wait --timeout 45s", code=1)
     assert consumer_pods(user) > healthy
     wait_for(lambda: "added" in queue_types(user))
     assert queue_types(user)["added"] == "quorum"
+    wait_for(lambda: 'confirmed {"number"' in user.run(f"kubectl logs {PRODUCERS} || true"))
 
     user.run("helm rollback own --wait")
     wait_for_messages_in_three_consumers(user)

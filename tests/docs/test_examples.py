@@ -21,12 +21,14 @@ from tests.support.tools import installed
 EXAMPLES = REPOSITORY / "apps/examples"
 SERVER = re.compile(r"^\$ (.*) &\n", re.M)
 LEFTOVERS = shutil.ignore_patterns("*.db", "__pycache__")
+# The README of plain-pika needs a cluster. tests/clients/test_plain_pika.py runs its programs.
+NAMES = sorted({readme.parent.name for readme in EXAMPLES.glob("*/README.md")} - {"plain-pika"})
 
 
 @pytest.mark.slow
 @pytest.mark.needs("broker")
 @pytest.mark.timeout(120)  # A consumer whose handler is broken would wait forever.
-@pytest.mark.parametrize("name", sorted(it.parent.name for it in EXAMPLES.glob("*/README.md")))
+@pytest.mark.parametrize("name", NAMES)
 def test_example_prints_what_its_readme_shows(
     name: str, broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -1,4 +1,4 @@
-"""`make drills`: Go programs that follow own-images.md and broker-only.md in getting-started/."""
+"""`make drills`: programs that follow own-images.md and broker-only.md in getting-started/."""
 
 from __future__ import annotations
 
@@ -12,14 +12,21 @@ from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.support.own_images import FULLNAME, PAGE, load_images, queue_types
+from tests.cluster.support.own_images import (
+    FULLNAME,
+    PAGE,
+    WITH_GO_PRODUCER,
+    load_go_producer,
+    load_images,
+    queue_types,
+)
 from tests.cluster.support.probe_pods import NON_ROOT_USER, RESTRICTED
 from tests.cluster.support.reader import reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import create_target, delete_namespace, rabbitmqctl, wait_for
 from tests.support.guide import read_files, read_page, section
 
-pytestmark = pytest.mark.needs("cluster", "helm4", "go")
+pytestmark = pytest.mark.needs("cluster", "helm4", "go", "packages")
 
 
 def test_loss_of_the_leaders_volume_loses_no_confirmed_message(
@@ -45,7 +52,7 @@ def test_loss_of_the_leaders_volume_loses_no_confirmed_message(
         wait_for(lambda: len(logged("producer", "confirmed")) >= 100)
         assert not any(pod.restarts for pod in watch.statuses())
         confirmed = logged("producer", "confirmed")
-        scale("producer", 0)  # A restarted producer would send the same numbers again.
+        scale("producer", 0)
 
         queues = json.loads(rabbitmqctl(watch, "list_queues", "name", "leader", "--formatter=json"))
         (node,) = (queue["leader"] for queue in queues if queue["name"] == "hello")
@@ -66,10 +73,11 @@ def test_pod_waits_for_a_new_queue_and_for_nothing_else(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     load_images()
+    load_go_producer()
     user = reader(cluster, "own-queues", tmp_path)
     producer, reconciler = f"deploy/{FULLNAME}-producer", f"deploy/{FULLNAME}-reconciler"
     pods = "--selector app.kubernetes.io/component=producer"
-    upgrade = "helm upgrade own ./chart -f own.yaml --wait"
+    upgrade = f"helm upgrade own ./chart -f own.yaml {WITH_GO_PRODUCER} --wait"
 
     def log_of_the_wait() -> str:
         user.run(f"kubectl rollout status {producer}")

@@ -1,49 +1,69 @@
-"""Builds the two images of docs/getting-started/own-images.md: a Go program without a shell."""
+"""Builds the two images of docs/getting-started/own-images.md, and an image of a Go program."""
 
 from __future__ import annotations
 
-import json
 import shutil
 import tempfile
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.engines import docker
+from devcluster import REPOSITORY
+from devcluster.engines import docker, images
 from devcluster.host.debian import install_missing
 from tests.cluster.conftest import CLUSTER_NAME
 from tests.cluster.support.reader import Reader
 from tests.support import go_programs
-from tests.support.guide import Command, read_page, section, steps
+from tests.support.commands import inline_code, shell_lines
+from tests.support.guide import read_page, section
 from tests.support.make import make
 
 PAGE = read_page("getting-started/own-images.md")
 FULLNAME = "own-rabbitmq-workers"
+GO_IMAGE = "my-producer:go"
+WITH_GO_PRODUCER = "--set producer.image.tag=go"
 
 
-def build_image(name: str, command: str) -> None:
-    """Build an image that runs the Go client. Like most images, it runs as root by default."""
+def load_images() -> None:
+    """Run the page's commands that build the example's images and load them into the cluster."""
+    build = _build_command()
+    for line in shell_lines(section(PAGE, "Build the images")):
+        arguments = line.removeprefix("docker build ").split()
+        run([*build, *images.build_arguments(), *arguments], cwd=REPOSITORY)
+
+    for line in shell_lines(section(PAGE, "Give the cluster your images")):
+        _make(*line.removeprefix("make ").split())
+
+
+def load_go_producer(name: str = GO_IMAGE) -> None:
+    """Build and load a producer that, unlike the example, declares its queue.
+
+    Its image has no shell and, like most images, runs as root by default.
+    """
     builder = "buildah" if docker.unavailable_reason() else "docker"  # as `make load` chooses
     if builder == "buildah":
         install_missing("buildah")
 
-    entrypoint = json.dumps(["/client", command])
     with tempfile.TemporaryDirectory() as folder:
         shutil.copy(go_programs.go_client(), Path(folder, "client"))
-        dockerfile = f"FROM scratch\nCOPY client /\nENTRYPOINT {entrypoint}\n"
+        dockerfile = 'FROM scratch\nCOPY client /\nENTRYPOINT ["/client", "produce"]\n'
         Path(folder, "Dockerfile").write_text(dockerfile)
         run([builder, "build", "--tag", name, folder])
+    _make("load", f"IMAGE={name}")
 
 
-def load_images(consumer_command: str = "consume") -> None:
-    """Build both images, and run the page's `make load` commands on the shared cluster."""
-    build_image("my-producer:1", "produce")
-    build_image("my-consumer:1", consumer_command)
+def _build_command() -> list[str]:
+    """Return `docker build`, or else what the page gives for buildah on a restricted network."""
+    if not docker.unavailable_reason():
+        return ["docker", "build"]
 
-    for step in steps(section(PAGE, "Give the cluster your images")):
-        assert isinstance(step, Command)
-        words = step.words.removeprefix("make ").split()
-        result = make(*words, DEVCLUSTER_NAME=CLUSTER_NAME)
-        assert result.returncode == 0, result.stdout + result.stderr
+    images._import_python()  # The reader's `make up` has done this.
+    advice = inline_code(section(PAGE, "Build without Docker"))
+    return " ".join(code for code in advice if code.startswith(("buildah", "--"))).split()
+
+
+def _make(*words: str) -> None:
+    result = make(*words, DEVCLUSTER_NAME=CLUSTER_NAME)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def queue_types(user: Reader) -> dict[str, str]:
