@@ -1,4 +1,4 @@
-"""The apps of databases.md and django.md on a real PostgreSQL: in a worker, and in tests."""
+"""The apps of databases.md, django.md and from-pika.md on PostgreSQL: in a worker, and in tests."""
 
 from __future__ import annotations
 
@@ -43,6 +43,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespa
 PAGE = read_page("guides/workers/databases.md")
 RECIPES = read_files("guides/workers/databases.md") | read_files("guides/workers/django.md")
 TASKS_SETTING = RECIPES.pop("store/settings.py")
+PORTED = read_files("guides/workers/from-pika.md")
 OTHER_CONNECTIONS = """
 from pg_stat_activity where pid <> pg_backend_pid() and backend_type = 'client backend'
 """
@@ -114,6 +115,28 @@ def count_sales(month):
     return 10 * month
 """,
 }
+FLASK_PROJECT = """\
+import os
+from flask import Flask
+from flask_sqlalchemy import SQLAlchemy
+
+flask_app = Flask(__name__)
+flask_app.config["SQLALCHEMY_DATABASE_URI"] = os.environ["DATABASE_URL"]
+db = SQLAlchemy(flask_app)
+
+class Entry:
+    id = db.Column(db.Integer, primary_key=True)
+    amount = db.Column(db.Integer)
+
+class Order(Entry, db.Model):
+    __tablename__ = "orders"
+
+class Refund(Entry, db.Model):
+    __tablename__ = "refunds"
+
+with flask_app.app_context():
+    db.create_all()
+"""
 WEB_SETTINGS = """\
 SECRET_KEY = "secret"
 ROOT_URLCONF = "store.urls"
@@ -490,6 +513,38 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
 
     assert worker.stop() == 0
     assert worker.find("dead_lettered") == []
+
+
+def test_flask_consumer_ported_from_pika_stores_200_rows_from_two_busy_queues(
+    shop: Shop, postgres: Postgres
+) -> None:
+    File("web.py", FLASK_PROJECT).write(shop.folder)
+    File("ledger.py", PORTED["ledger.py"]).write(shop.folder)
+    shop.broker.declare("refunds", x_queue_type="quorum")
+    for name in ("orders", "refunds"):
+        shop.send(name, None, *({"id": each, "amount": 30} for each in range(100)))
+
+    url = postgres.url.replace("postgresql", "postgresql+psycopg")
+    worker = shop.start("ledger", DATABASE_URL=url)
+
+    counts = "select (select count(*) from orders), (select count(*) from refunds)"
+    wait_for_rows(postgres, counts, (100, 100))
+    assert worker.stop() == 0
+    assert worker.find("failed") == []
+
+
+def test_django_consumer_ported_from_pika_survives_a_dropped_connection(
+    django_shop: Shop, postgres: Postgres
+) -> None:
+    File("store/tasks.py", PORTED["store/tasks.py"]).write(django_shop.folder)
+    django_shop.start()
+    django_shop.send("orders", None, {"id": 1, "item": "cup"})
+    wait_for_rows(postgres, "select count(*) from orders", (1,))
+
+    assert postgres.execute(f"select pg_terminate_backend(pid) {OTHER_CONNECTIONS}")
+    django_shop.send("orders", None, {"id": 2, "item": "cup"}, {"id": 3, "item": "cup"})
+
+    wait_for_rows(postgres, "select count(*) from orders", (3,))
 
 
 def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
