@@ -105,6 +105,7 @@ def test_log_shows_an_edit_and_each_kind_of_checksum_once(test: Run) -> None:
         "image: registry/a-%s",
         "env: [{name: ACCOUNT, value: abcdabcd%s}]",
         "env: [{name: CHECKSUM, value: off-%s}]",
+        "env: [{name: GIT_COMMIT_HASH, value: abcdabcd%s}]",
         "secretName: external-%s",
     ],
 )
@@ -118,3 +119,14 @@ def test_log_shows_each_case_of_a_value_that_only_looks_like_a_checksum(
     write(template, "b: 2")
 
     assert test().out.count("@ spec.") == 2
+
+
+def test_log_shows_each_rename_that_changes_a_date_or_an_account_number(test: Run) -> None:
+    write(jobs("data-20260101", "aws-111111111111"))
+    test("--update")
+    write(jobs("data-20270202", "aws-222222222222"))
+
+    out = test().out
+
+    assert "+   name: data-20270202" in out
+    assert "+   name: aws-222222222222" in out

@@ -26,7 +26,7 @@ Tracing parses the object many times, which takes minutes for a large CRD.
 """
 _CRD_ADVICE = ("To see how, run git diff. For a packaged subchart, compare `helm show crds`.",)
 _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
-_CHECKSUM_VARIABLE = re.compile(r"\benv\[\w*(?:checksum|hash|sha256)\w*\]\.value$", re.IGNORECASE)
+_CHECKSUM_VARIABLE = re.compile(r"\benv\[\w*checksum\w*\]\.value$", re.IGNORECASE)
 _OBJECT_NAME = re.compile(r"^metadata:\n  name: (.+)", re.MULTILINE)
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
@@ -89,7 +89,9 @@ def _renames(approved: Mapping[str, bytes], rendered: Texts) -> Iterator[tuple[s
         old_names = _OBJECT_NAME.findall(approved.get(file, b"").decode(errors="replace"))
         new_names = _OBJECT_NAME.findall(snapshot.text)
         for old, new in zip(old_names, new_names, strict=False):
-            if old != new and without_checksum(old) == without_checksum(new):
+            # A date or an account number has only digits, and the log must show each such change.
+            are_numbers = all(name.rpartition("-")[2].isdigit() for name in (old, new))
+            if old != new and without_checksum(old) == without_checksum(new) and not are_numbers:
                 yield old, new
 
 
