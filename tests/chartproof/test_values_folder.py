@@ -156,6 +156,22 @@ def test_folder_without_environments_stores_values_yaml_with_masks(chartproof: R
     assert "<masked>" in (SNAPSHOTS / "default/web-secret.yaml").read_text()
 
 
+def test_case_without_a_file_does_not_replace_the_test_of_values_yaml(chartproof: Run) -> None:
+    Path("shop/values-dev.yaml").unlink()
+    Path("shop/values-prod.yaml").replace("shop/values.yaml")
+    edit("chartproof.yaml", "web", "web\ncases: {tiny: {set: size=tiny}}")
+
+    assert chartproof("test", "--update").code == 0
+
+    assert stored_args() == {"default": ["blue", "large"], "tiny": ["blue", "tiny"]}
+
+
+def test_case_of_a_deleted_environment_is_refused_with_its_file_name(chartproof: Run) -> None:
+    edit("chartproof.yaml", "web", "web\ncases: {staging: {namespace: staging}}")
+
+    assert "Add the file values-staging.yaml, or remove this entry" in chartproof("test").err
+
+
 @pytest.mark.parametrize(
     ("file", "old", "new", "message"),
     [
@@ -261,7 +277,10 @@ def test_changed_values_select_the_folder_and_diff_points_to_the_test(chartproof
     edit("values.yaml", "red", "pink")
 
     assert "FAILED shop" in chartproof("test", "--changed-since=HEAD").out
-    assert chartproof("diff", "--strict", "--changed-since=HEAD").out == "1 chart: 1 unchanged\n"
+    assert chartproof("diff", "--strict", "--changed-since=HEAD").out.splitlines() == [
+        "shop: the published chart is the same. To see what your values change, read the snapshots",
+        "1 chart: 1 unchanged",
+    ]
     assert "run `chartproof test`" in chartproof("diff", "git:HEAD", "shop").out
 
 
@@ -320,6 +339,7 @@ def test_first_try_without_a_values_folder_gets_the_hint(chartproof: Run, words:
 
     assert code == 2
     assert HINT in err
+    assert "values-prod.yaml, and one such file for each" in err
 
 
 def test_forgotten_key_gets_the_hint_among_other_charts_unlike_a_library(chartproof: Run) -> None:

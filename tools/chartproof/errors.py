@@ -14,8 +14,10 @@ SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|sec
 """Matches the names of values that no message may show. Use it with re.IGNORECASE."""
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on macOS"
 VALUES_FOLDER_HINT = (
-    "To test your values of a published chart, put the values in a folder with two more files:\n"
-    "  Chart.yaml, with `type: library` and the published chart under `dependencies`\n"
+    "To test your values of a published chart, make a folder with these files:\n"
+    "  values-prod.yaml, and one such file for each other environment\n"
+    "  Chart.yaml, with `apiVersion: v2`, a `name`, a `version`, `type: library`,\n"
+    "    and the published chart under `dependencies`\n"
     "  chartproof.yaml, with the line `chart: NAME`, where NAME is the published chart's name\n"
     "For an example, see docs/getting-started/test-your-values.md in chartproof's repository."
 )

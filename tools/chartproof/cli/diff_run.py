@@ -12,6 +12,7 @@ from tempfile import TemporaryDirectory
 from rich.console import Console
 
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.file import published_chart
 from chartproof.chart.source.loader import read_metadata
 from chartproof.chart.source.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, require_rereadable, select
@@ -185,6 +186,12 @@ def _summary(
     yield from (f"{label}: {', '.join(paths)}" for label, paths in unpaired.items() if paths)
     if too_low := [str(chart) for chart, upgrade in upgrades.items() if not upgrade.is_bump_enough]:
         yield f"version too low: {', '.join(too_low)}"
+
+    # Without this line, a pull request that edits only values would seem to change nothing.
+    for folder, upgrade in upgrades.items():
+        if upgrade.level is Level.NONE and published_chart(folder):
+            advice = "To see what your values change, read the snapshots"
+            yield f"{folder}: the published chart is the same. {advice}"
 
     levels = [upgrade.level for upgrade in upgrades.values()]
     counts = {str(level): levels.count(level) for level in (Level.MAJOR, Level.MINOR, Level.PATCH)}

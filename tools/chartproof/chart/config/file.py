@@ -146,11 +146,13 @@ def all_cases(folder: Path) -> list[Case]:
     A values folder with environments has no case for the defaults, because nobody deploys them.
     """
     cases = cases_by_name(folder)
-    if published_chart(folder) and any(not case.expected_failure for case in cases.values()):
-        return [*cases.values()]
-
     name = NO_VALUES if "default" in cases else DEFAULTS
-    return [base_case(folder, "values.yaml" if name in cases else name), *cases.values()]
+    defaults = base_case(folder, "values.yaml" if name in cases else name)
+
+    deployable = (case for case in cases.values() if not case.expected_failure)
+    if published_chart(folder) and any(case.files != defaults.files for case in deployable):
+        return [*cases.values()]
+    return [defaults, *cases.values()]
 
 
 def load_case(folder: Path, name: str) -> Case:
@@ -194,10 +196,18 @@ def _build_cases(
                 raise entries[name].error("matches no file in ci/")
         elif name not in known:
             if _VALUE_KEYS.isdisjoint([*settings, *_axes(settings)]):
-                near = nearest(name, known)
-                hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
-                raise entries[name].error(f"has no values, and no ci/{name}-values.yaml{hint}")
+                raise entries[name].error(_describe_missing_values(name, known, base))
             yield from _apply_layers(replace(base, name=name), [settings])
+
+
+def _describe_missing_values(name: str, known: Collection[str], base: Case) -> str:
+    near = nearest(name, known)
+    if base.is_environment:  # only in a values folder
+        hint = f". Or did you mean {near}?" if near else ""
+        return f"has no values. Add the file values-{name}.yaml, or remove this entry{hint}"
+
+    hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
+    return f"has no values, and no ci/{name}-values.yaml{hint}"
 
 
 def _is_pattern_for(pattern: str, name: str) -> bool:
