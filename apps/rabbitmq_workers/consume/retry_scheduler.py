@@ -211,8 +211,7 @@ class RetryScheduler:
     def _wait(self, delivery: Delivery, attempt: ScheduledAttempt, may_copy: bool) -> None:
         """Hold a message in the worker, and requeue it once it is due.
 
-        With `may_copy`, periodically try to move it to a delay queue instead, or to the queue's
-        tail once it is due.
+        With `may_copy`, periodically try to move it to a delay queue instead.
         """
         seconds = attempt.due_at - time()
         if seconds <= 0:
@@ -223,10 +222,10 @@ class RetryScheduler:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
 
-            # Before RabbitMQ 4.3 each requeue counts as a failed delivery. So copy a message even
-            # when it is due, unless it must keep its place.
-            may_go_to_tail = self._runs_may_overlap or not self._keeps_order
-            if may_copy and (may_go_to_tail or time() < attempt.due_at):
+            # A periodic run can wait many times, and before RabbitMQ 4.3 each requeue counts as a
+            # failed delivery. So copy a run even when it is due, which sends it to the tail. Don't
+            # copy other messages, because a full queue may drop its oldest message to make room.
+            if may_copy and (self._runs_may_overlap or time() < attempt.due_at):
                 self._copy_to_delay_queue(delivery, attempt)
             else:
                 self._wait(delivery, attempt, may_copy)

@@ -162,3 +162,19 @@ def test_delay_is_refused_for_a_queue_without_delay_queues(harness: WorkerHarnes
     ):
         publisher.publish_many([Publishing("later", delay=60)], harness.queue, mandatory=False)
     assert harness.broker.depth(harness.queue) == 0
+
+
+def test_retry_without_delay_queues_pushes_no_message_out_of_a_full_queue(
+    harness: WorkerHarness,
+) -> None:
+    # By default, a full queue drops its oldest message, which a copy of the retry would cause.
+    harness.replace_queue(x_queue_type="quorum", x_max_length=3, x_delivery_limit=25)
+    harness.publish(b"flaky")
+    worker = harness.start("run", handler="scripted:handle", prefetch=1, retries=1, backoff=1)
+    worker.wait_for("no_delay_queues")
+    for body in (b"a", b"b", b"c"):
+        harness.publish(body)
+
+    worker.wait_for("finished", body="c")
+
+    assert {line["body"] for line in worker.find("finished")} == {"flaky", "a", "b", "c"}
