@@ -103,6 +103,40 @@ def test_consumer_retries_failed_work_but_not_invalid_json(workers: Workers) -> 
     assert workers.output.count("KeyError") == 3
 
 
+def start_with_function(workers: Workers, role: str, name: str, expression: str) -> Popen[bytes]:
+    """Start a program after replacing one of its functions, as a reader would."""
+    source = f"""
+import json, sys
+sys.path.insert(0, sys.argv[1])
+import {role}
+{role}.{name} = {expression}
+{role}.main()
+"""
+    return workers.start(role, [sys.executable, "-u", "-c", source, str(EXAMPLE)])
+
+
+def test_consumer_retries_work_that_meets_invalid_json_of_its_own(workers: Workers) -> None:
+    workers.install(queues={"hello": {"deliveryLimit": 2, **NO_RETRY_DELAY}})
+    publish(workers, b'{"id": 1}')
+
+    start_with_function(workers, "consumer", "handle", "lambda order: json.loads('<html>')")
+
+    workers.take("hello.dead")
+    assert workers.output.count("json.decoder.JSONDecodeError") == 3
+
+
+def test_producer_waits_for_a_source_without_orders_and_accepts_a_number_as_id(
+    workers: Workers,
+) -> None:
+    workers.install()
+    source = "lambda orders=iter([None, {'id': 7}]): next(orders, None)"
+
+    producer = start_with_function(workers, "producer", "next_order", source)
+
+    wait_until(lambda: "confirmed order 7" in workers.output or producer.poll() is not None)
+    assert stop(producer) == 0
+
+
 @pytest.mark.parametrize(("signal", "code", "left"), [("SIGTERM", 0, 2), ("SIGKILL", -9, 3)])
 def test_consumer_that_is_stopped_at_work_leaves_only_unfinished_orders_in_the_queue(
     workers: Workers, signal: str, code: int, left: int

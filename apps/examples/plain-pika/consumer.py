@@ -24,10 +24,14 @@ def handle(order):
 
 def on_message(channel, method, body):
     try:
-        handle(json.loads(body))
-    except (json.JSONDecodeError, UnicodeDecodeError) as error:
+        order = json.loads(body)
+    except ValueError as error:
         print(f"rejected a message as invalid JSON: {error}")
         channel.basic_reject(method.delivery_tag, requeue=False)  # Keep it as a dead letter.
+        return
+
+    try:
+        handle(order)
     except Exception:
         traceback.print_exc()
         channel.basic_reject(method.delivery_tag, requeue=True)  # basic_nack would retry forever.

@@ -18,7 +18,7 @@ stopping = threading.Event()
 
 
 def next_order():
-    """Replace this with your own source of messages."""
+    """Replace this with your own source. If there is no order yet, return None, and don't wait."""
     return {"id": str(uuid.uuid4()), "item": "teapot"}
 
 
@@ -26,7 +26,7 @@ def publish(channel, order):
     properties = pika.BasicProperties(
         content_type="application/json",
         delivery_mode=pika.DeliveryMode.Persistent,
-        message_id=order["id"],
+        message_id=str(order["id"]),
     )
     # Without `mandatory`, the broker confirms and drops a message that reaches no queue.
     channel.basic_publish("", QUEUE, json.dumps(order), properties, mandatory=True)
@@ -36,17 +36,22 @@ def publish(channel, order):
 def main():
     signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 
+    parameters = pika.URLParameters(URL)
+    # A broker that is short of memory or disk blocks publishers. Report that instead of hanging.
+    parameters.blocked_connection_timeout = 20
+
     order = None  # An unconfirmed order stays here, to be published on the next connection.
     while not stopping.is_set():
         try:
-            with pika.BlockingConnection(pika.URLParameters(URL)) as connection:
+            with pika.BlockingConnection(parameters) as connection:
                 channel = connection.channel()
                 channel.confirm_delivery()  # From now on, basic_publish waits for the broker.
 
                 while not stopping.is_set():
                     order = order or next_order()
-                    publish(channel, order)
-                    order = None
+                    if order is not None:
+                        publish(channel, order)
+                        order = None
                     connection.sleep(0.2)  # Unlike time.sleep, this keeps sending heartbeats.
         except exceptions.ProbableAuthenticationError:
             raise  # Waiting doesn't cure a wrong password.
