@@ -10,7 +10,7 @@ from unittest.mock import Mock
 import pytest
 from rich.console import Console
 
-from chartproof import Chart
+from chartproof import Chart, load_values
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError, InputError
 from devcluster import CHART
@@ -55,10 +55,9 @@ def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
     release = render(Chart.load(CHART), values)
     assert "localhost/workers:1a2b3c" in image_references(release)
     assert "imagePullPolicy: Never" in str(release)
-    assert (
-        values["workerDefaults"]["image"].keys()
-        == release.chart.values["workerDefaults"]["image"].keys()
-    )
+
+    defaults = load_values([CHART / "values.yaml"])  # Unlike `Chart.values`, this keeps nulls.
+    assert values["workerDefaults"]["image"].keys() == defaults["workerDefaults"]["image"].keys()
 
 
 def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
