@@ -86,8 +86,8 @@ def dashboards(release: Release) -> dict[str, Any]:
     return {
         name: json.loads(text)
         for manifest in release.of_kind("ConfigMap")
+        if manifest.name.endswith("-dashboard")
         for name, text in manifest.body["data"].items()
-        if name.endswith(".json")
     }
 
 
