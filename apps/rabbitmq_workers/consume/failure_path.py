@@ -63,6 +63,7 @@ class FailurePath:
     ) -> None:
         self._scheduler = scheduler
         self._spec = runner.spec
+        self._is_periodic = runner.spec.handlers[0].is_periodic
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
@@ -84,7 +85,7 @@ class FailurePath:
         elif self._timed_out and message.redelivered and identity(message) in self._timed_out:
             self._timed_out.remove(identity(message))
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
-        elif _has_lost_too_many_calls(message):
+        elif self._is_periodic and _has_lost_too_many_calls(message):
             error = Reject(TOO_MANY_LOST_CALLS)
         else:
             return None

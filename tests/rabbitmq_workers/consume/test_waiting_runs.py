@@ -206,6 +206,26 @@ def test_retry_of_a_run_starts_without_the_carried_delivery_count(shop: AppHarne
     assert len(worker.find("isolating")) == 1
 
 
+def test_run_with_too_many_lost_calls_reaches_a_handler_that_is_not_periodic(
+    shop: AppHarness,
+) -> None:
+    """The broker keeps the carried count when it dead-letters a run itself."""
+    source = """
+app = App()
+
+@app.consumer(FIRST)
+def record_failure(message: Message) -> None:
+    say("recorded")
+"""
+    properties = BasicProperties(type="export", headers={"x-carried-delivery-count": 6})
+    shop.first.publish(b"{}", properties=properties)
+
+    worker = shop.run(source)
+
+    worker.wait_for("recorded")
+    assert shop.first.dead_letters == 0
+
+
 def test_heartbeat_runs_after_a_cut_and_a_shutdown_gives_the_waiting_runs_back(
     shop: AppHarness, proxy: FaultProxy
 ) -> None:
