@@ -91,6 +91,31 @@ def test_producer_without_a_queue_confirms_nothing_until_it_is_back(workers: Wor
     workers.wait_for_output("confirmed")
 
 
+@pytest.mark.extended
+def test_producer_reports_a_blocked_broker_and_carries_on_afterwards(workers: Workers) -> None:
+    workers.install()
+    broker = workers.deployment.broker
+
+    broker.ctl("set_disk_free_limit", "900000GB")
+    try:
+        start(workers, "producer")
+        workers.wait_for_output("ConnectionBlockedTimeout")
+        before = len(orders(workers, "confirmed"))
+    finally:
+        broker.ctl("set_disk_free_limit", "50MB")
+
+    workers.wait_for_output("confirmed", times=before + 1)
+
+
+def test_consumer_without_a_queue_crashes(workers: Workers) -> None:
+    workers.install()
+    workers.deployment.send("DELETE", "queues", "/", "hello")
+
+    assert start(workers, "consumer").wait(TIMEOUT_SECONDS) == 1
+
+    assert "NOT_FOUND" in workers.output
+
+
 def test_consumer_retries_failed_work_but_not_invalid_json(workers: Workers) -> None:
     workers.install(queues={"hello": {"deliveryLimit": 2, **NO_RETRY_DELAY}})
     publish(workers, b"not JSON", b"{}", b'{"id": 1}')
@@ -101,6 +126,17 @@ def test_consumer_retries_failed_work_but_not_invalid_json(workers: Workers) -> 
     assert {workers.take("hello.dead")["payload"] for _ in range(2)} == {"not JSON", "{}"}
     assert workers.output.count("invalid JSON") == 1
     assert workers.output.count("KeyError") == 3
+
+
+def test_consumer_survives_json_that_nests_too_deeply(workers: Workers) -> None:
+    workers.install()
+    publish(workers, b"[" * 200_000, b'{"id": 1}')
+
+    consumer = start(workers, "consumer")
+
+    wait_until(lambda: "handled order 1" in workers.output or consumer.poll() is not None)
+    assert stop(consumer) == 0
+    assert workers.output.count("invalid JSON") == 1
 
 
 def start_with_function(workers: Workers, role: str, name: str, expression: str) -> Popen[bytes]:

@@ -25,7 +25,7 @@ def handle(order):
 def on_message(channel, method, body):
     try:
         order = json.loads(body)
-    except ValueError as error:
+    except (ValueError, RecursionError) as error:
         print(f"rejected a message as invalid JSON: {error}")
         channel.basic_reject(method.delivery_tag, requeue=False)  # Keep it as a dead letter.
         return
