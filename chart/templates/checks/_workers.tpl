@@ -256,7 +256,13 @@ would shrink to one pod and stay there.
         {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl
         so that KEDA can query the external broker
     {{- else if $scaling.keda.managementUrl }}
-      {{- /* keda.managementUrl gives KEDA the hostname and the virtual host, so nothing is missing. */}}
+      {{- /* A pattern in the schema would make Helm print the URL, and with it a password. */}}
+      {{- if not (regexMatch `^https?://[^@/?#\s]+(/[^@?#\s]*)?$` $scaling.keda.managementUrl) }}
+        - {{ $.path }}.autoscaling.keda.managementUrl is not of the form https://host:15671/vhost. If
+          the URL has credentials, remove them. To give KEDA credentials of your own, name a
+          TriggerAuthentication in {{ $.path }}.autoscaling.keda.authentication. Write an @ in the
+          virtual host as %40
+      {{- end }}
     {{- else if and $root.facts.isShared (not $root.Values.externalBroker.url) }}
       - {{ $.path }}.autoscaling.type is keda, which needs the virtual host, but that is only in a
         Secret: set externalBroker.url to the address without the login

@@ -435,3 +435,17 @@ def test_login_in_the_management_url_is_refused_without_an_echo(
     assert "externalBroker.management.url is not of the form" in errors
     assert "8472" not in errors
     assert "mq.example.com" not in errors
+
+
+@pytest.mark.parametrize("owner", ["consumer", "workerDefaults"])
+@pytest.mark.parametrize(
+    "start", ["https://keda:8472", "https://keda:8472/more", "amqp://keda:8472"]
+)
+def test_login_in_kedas_management_url_is_refused_without_an_echo(
+    render_with: Render, owner: str, start: str
+) -> None:
+    url = f"{owner}.autoscaling.keda.managementUrl={start}@mq.example.com/orders"
+    errors = str(refusals(render_with, "consumer.autoscaling.type=keda", url))
+
+    assert "8472" not in errors
+    assert "consumer.autoscaling.keda.managementUrl is not of the form" in errors
