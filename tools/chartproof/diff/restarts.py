@@ -20,6 +20,8 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 """The path of the pod or job template, by kind."""
 
 IMAGE_CHANGES = "image-changes"
+_GOES_STALE = "configuration-goes-stale"
+_PODS_REPLACED = "pods-replaced"
 _TAG_SUFFIX = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
@@ -58,7 +60,22 @@ def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
                         f"{reference.kind}/{reference.name} changes, but the pods read it only at"
                         " startup and are not restarted"
                     )
-                    yield Change("configuration-goes-stale", Level.PATCH, label, message)
+                    yield Change(_GOES_STALE, Level.PATCH, label, message)
+
+
+def is_refreshed(change: Change, upgrade: Upgrade) -> bool:
+    """Return whether a change reports stale configuration in pods that the upgrade replaces.
+
+    `find_restarts` sees the routine changes apart from the others, but pods get both at once.
+    """
+    if change.rule != _GOES_STALE:
+        return False
+
+    for pair in (*upgrade.routine.same, *upgrade.objects.same):
+        if pair.new.label == change.subject and template_changes(pair):
+            rule, _ = _describe_rollout(pair.new)
+            return rule == _PODS_REPLACED
+    return False
 
 
 def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
@@ -135,7 +152,7 @@ def _describe_rollout(workload: Resource) -> tuple[str, str]:
         how = f"replaced one at a time, highest ordinal first{exception}"
     else:
         how = "replaced in a rolling update"
-    return "pods-replaced", f"{pods} {how}"
+    return _PODS_REPLACED, f"{pods} {how}"
 
 
 def _describe_configuration(

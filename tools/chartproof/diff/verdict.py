@@ -20,7 +20,7 @@ from chartproof.diff.invalid import find_invalid_objects
 from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
 from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
-from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts
+from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
 from chartproof.diff.schema import schema_changes
 from chartproof.diff.secrets import collect_secrets, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
@@ -291,7 +291,8 @@ def _compare_case(
         return None, [without_secrets(failure, collect_secrets([installed]))]
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
-    return upgrade, [*changes, *_routine_changes(upgrade)]
+    changes += _routine_changes(upgrade)
+    return upgrade, [change for change in changes if not is_refreshed(change, upgrade)]
 
 
 def _routine_changes(upgrade: Upgrade) -> Iterator[Change]:
