@@ -63,6 +63,10 @@ class Flow:
             within,
         )
 
+        # A producer notices its new connection only at its next tick. If a test stops the producer
+        # before that tick, the producer reports the rest of its batch as unsent, and exits with 4.
+        producer.until(lambda: producer.metric("connected"), "connection", within)
+
     def stop_and_verify(
         self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()
     ) -> None:
@@ -73,7 +77,7 @@ class Flow:
         """
         for producer in self.producers:
             # Exit code 0 means that the broker confirmed all of the producer's messages.
-            assert producer in killed or producer.stop() == 0
+            assert producer in killed or producer.stop() == 0, producer.lines[-5:]
         confirmed = {id_ for each in self.producers for id_ in each.confirmed}
         alive = [each for each in self.consumers if each not in killed]
         alive[0].until(lambda: not confirmed - poison - self.handled().keys(), "all confirmed")
