@@ -10,6 +10,7 @@ from chartproof import yamlio
     [
         ("{a: yes, b: 0o17, c: 0x1F, d: 1_000, e: 1e3, f: ~}", [True, 15, 31, 1000, 1000.0, None]),
         ("{a: 2024-01-01, b: 12:30, c: =, d: 'yes'}", ["2024-01-01", "12:30", "=", "yes"]),
+        ("{a: <<, b: [<<], <<: {c: merged}}", ["merged", "<<", ["<<"]]),
     ],
 )
 def test_plain_scalars_are_parsed_as_kubernetes_parses_them(text: str, body: list[object]) -> None:

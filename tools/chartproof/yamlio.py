@@ -91,6 +91,10 @@ for _tag in (*_PLAIN, "tag:yaml.org,2002:timestamp"):
     _Loader.add_constructor(_tag, _construct_scalar)
     _PythonLoader.add_constructor(_tag, _construct_scalar)
 
+for _loader in (_Loader, _PythonLoader):
+    # `<<` merges only as a key. As a value, Go reads it as text.
+    _loader.add_constructor("tag:yaml.org,2002:merge", lambda _, node: node.value)
+
 
 def _with_loader(read: Callable[[Any], _Result]) -> _Result:
     """Use the C loader, and fall back to Python if an anchor is redefined."""
