@@ -17,6 +17,7 @@
     - resources: {limits: {memory: 128Mi, cpu: 0.5}, requests: {memory: 1e6, cpu: 500m}}
     - resources: {limits: {memory: "1E", cpu: " 1 "}, requests: {memory: "12e6", cpu: Mi}}
     - resources: {limits: {cpu: 100u}, requests: {cpu: 900u}}
+    - resources: {limits: {cpu: null}, requests: {memory: 1Gi}}
     - resources: {limits: {example.com/gpu: 1}, requests: {example.com/gpu: "1"}}
     - ports: [{containerPort: 65535, hostPort: 0, name: h2c, protocol: UDP}]
     - env: [{name: A, value: "", valueFrom: {fieldRef: {fieldPath: "metadata.labels['a']"}}}]
@@ -34,6 +35,7 @@
     - resources: {limits: {memory: 1e3Mi}}
     - resources: {limits: {cpu: ""}}
     - resources: {limits: {cpu: -1}}
+    - resources: {limits: {cpu: null}, requests: {cpu: 100m}}
     - resources: {limits: {mem: 1Gi}}
     - resources: {limits: {memory: 1G}, requests: {memory: 1Gi}}
     - resources: {requests: {example.com/gpu: 1}}

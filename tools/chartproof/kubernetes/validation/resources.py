@@ -45,6 +45,9 @@ def _requests_fit_limits(node: Node) -> Iterator[Violation]:
             continue
         if _is_exclusive(str(name)) and requested != allowed:
             yield Violation(path, f"the request for {name} is {request}; set an equal limit")
+        elif name in limits and limit is None and requested > 0:
+            problem = f"the request for {name} is {request}, but its limit of null counts as 0"
+            yield Violation(path, f"{problem}. Remove the limit's key, or set a higher limit")
         elif allowed is not None and requested > allowed:
             yield Violation(
                 path, f"the request for {name} is {request}, above its limit of {limit}"
