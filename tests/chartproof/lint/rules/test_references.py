@@ -169,6 +169,9 @@ def check_secret_reference(name: str, values: str = "", *others: str) -> list[Fi
         ("{{ (index .Values.logins 0).name }}", "logins: [{name: theirs}]", "logins[0].name"),
         ("{{ tpl .Values.login . }}", "login: '{{ .Release.Namespace }}-db'", "login"),
         ("theirs", "login: theirs", None),
+        ("{{ .Values.login }}", "login: release-name-db", "login"),
+        ("{{ .Release.Name }}-db", "login: release-name-db", None),
+        ("{{ tpl .Values.login . }}", "login: '{{ .Release.Name }}-db'", None),
     ],
 )
 def test_name_is_traced_to_the_value_that_changes_it(

@@ -63,9 +63,10 @@ def _possible_sources(release: Release, name: str) -> Mapping[str, Any]:
     """Return the values that may supply `name`.
 
     A name that contains the release name belongs to the chart, even if a default builds it. So only
-    the case's own values are searched for such a name.
+    the case's own values are searched for such a name, unless a default spells the name out.
     """
-    return release.values if release.options.release in name else release.all_values
+    is_built = release.options.release in name and not _value_containing(release.all_values, name)
+    return release.values if is_built else release.all_values
 
 
 def _value_containing(values: Mapping[str, Any], name: str) -> FieldPath | None:
