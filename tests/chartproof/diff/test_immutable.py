@@ -52,6 +52,12 @@ CLAIM = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"stor
         ),
         (
             "apps/v1 StatefulSet",
+            spec(serviceName="a", selector={"matchLabels": {"a": "b"}}, strategy={"type": "a"}),
+            spec(serviceName="b", selector={}, podManagementPolicy="Parallel"),
+            ["spec.selector.matchLabels", "spec.serviceName", "spec.podManagementPolicy"],
+        ),
+        (
+            "apps/v1 StatefulSet",
             spec(volumeClaimTemplates=[CLAIM]),
             spec(
                 volumeClaimTemplates=[

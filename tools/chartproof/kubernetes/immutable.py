@@ -32,18 +32,10 @@ _IMMUTABLE: Mapping[tuple[str, str], tuple[Immutable, ...]] = {
     ("apps", "DaemonSet"): (_SELECTOR,),
     ("apps", "ReplicaSet"): (_SELECTOR,),
     ("apps", "StatefulSet"): (
-        Immutable(
-            ("spec",),
-            mutable=(
-                "replicas",
-                "ordinals",
-                "template",
-                "updateStrategy",
-                "revisionHistoryLimit",
-                "persistentVolumeClaimRetentionPolicy",
-                "minReadySeconds",
-            ),
-        ),
+        _SELECTOR,
+        Immutable(("spec", "serviceName")),
+        Immutable(("spec", "podManagementPolicy")),
+        Immutable(("spec", "volumeClaimTemplates")),
     ),
     ("batch", "Job"): (
         _SELECTOR,
