@@ -116,8 +116,15 @@ def test_hook_with_a_new_checksum_in_its_name_shows_its_changes(run: Run, tmp_pa
 
     assert "no longer runs" not in report
     assert "runs at post-upgrade instead of pre-upgrade" in report
-    assert "guard-4567abcd" in report
+    assert "guard-4567abcd" not in report
     assert "other-image" in report
+
+
+def test_hook_in_which_only_checksums_change_is_not_reported(run: Run, tmp_path: Path) -> None:
+    old = write_hooks(tmp_path / "old", "guard-0123abcd", image="a" * 64)
+    new = write_hooks(tmp_path / "new", "guard-4567abcd", image="b" * 64)
+
+    assert json.loads(run(old, new, "--output=json").out)["changes"] == []
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from chartproof.comparison import MISSING, FieldChange
-from chartproof.diff.change import Change, Level
+from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.upgrade import Upgrade
@@ -134,9 +134,15 @@ def find_changed_hooks(upgrade: Upgrade) -> Iterator[Change]:
         if before != after:
             message = f"runs at {after} instead of {before}"
             yield Change("hook-moves", max(map(_hook_level, pair)), pair.old.label, message)
-        if pair.significant_changes:
+
+        # The names of paired hooks differ only in a checksum, and a checksum explains nothing.
+        fields = tuple(
+            change
+            for change in pair.significant_changes
+            if change.path != ("metadata", "name") and not is_digest(change.new)
+        )
+        if fields:
             message = f"changes, and runs at {after}"
-            fields = pair.significant_changes
             yield Change("hook-changes", Level.PATCH, pair.old.label, message, fields=fields)
 
 
