@@ -58,24 +58,24 @@ class Chart:
     """The .tgz in charts/ that this chart came from, if `path` is a values folder. Else None."""
 
     @classmethod
-    def load(cls, path: Path, *, allow_outdated: bool = False) -> Chart:
+    def load(cls, path: Path, *, as_is: bool = False) -> Chart:
         """Load a chart folder or .tgz. Raises InputError if it is missing or invalid.
 
         A folder is also invalid if a downloaded subchart has another version than Chart.lock or
         Chart.yaml asks for. For a values folder, whose chartproof.yaml has the key `chart`, the
-        result is the published chart, with the folder's cases. With `allow_outdated`, the result
-        is always the folder itself, whatever is in its charts/.
+        result is the published chart, with the folder's cases. With `as_is`, the result is always
+        the folder itself, whatever is in its charts/.
 
         External schema references are never fetched: see `values_schema.strip_external_refs`.
         """
         check_chart_path(path)
         try:
             source = loader.load(path) if path.is_dir() else None
-            if source and not allow_outdated:
+            if source and not as_is:
                 _check_downloads(source)
             archive = source.archive if source else helm_sdk.pack(path)
             chart = cls(path, archive, helm_sdk.metadata(archive), source)
-            return _remove_external_refs(chart if allow_outdated else _chart_to_render(chart))
+            return _remove_external_refs(chart if as_is else _chart_to_render(chart))
         except helm_sdk.SdkError as error:
             raise InputError(f"{path}: {error}") from error
 

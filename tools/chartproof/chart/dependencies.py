@@ -29,7 +29,7 @@ def download_missing(folder: Path) -> Iterator[Path]:
     Outdated archives are replaced. Versions come from Chart.lock, if Chart.yaml allows them.
     Raises InputError.
     """
-    chart = Chart.load(folder, allow_outdated=True)
+    chart = Chart.load(folder, as_is=True)
     if not chart.source:
         return
     for dependency in chart.source.dependencies.values():
