@@ -42,6 +42,7 @@ masks:
   - object: Pod/*
     paths: [/spec/containers/web/image, /spec/containers/web/securityContext]
 """
+ENCRYPTED = "sops:\n  mac: ENC[AES256_GCM,data:AAAA,type:str]\n"
 DEFAULTS = {"color": "grey", "size": "", "password": "none", "debug": False, "unread": 1}
 VERSIONS = {
     "1.0.0": {**DEFAULTS, "privileged": False},
@@ -146,6 +147,38 @@ def test_every_kind_of_case_has_values_yaml_and_masked_secrets(
     assert b64encode(b"hunter2").decode() not in stored
 
 
+def test_environment_stays_if_a_named_case_builds_on_its_file(chartproof: Run) -> None:
+    edit("chartproof.yaml", "web", "web\ncases: {eu: {values: [values-prod.yaml, {color: gold}]}}")
+
+    assert chartproof("test", "--update").code == 0
+
+    assert stored_args() == {
+        "dev": ["red", "small"],
+        "eu": ["gold", "large"],
+        "prod": ["blue", "large"],
+    }
+
+
+def test_settings_of_the_environments_apply_to_every_case(chartproof: Run) -> None:
+    settings = """
+chart: web
+environments: {values: common.yaml, namespace: shop}
+cases: {named: {values: {size: tiny}}}
+"""
+    files = {"common.yaml": "color: green", "ci/extra-values.yaml": "size: huge"}
+    write(Path("shop"), {**files, "chartproof.yaml": settings})
+
+    assert chartproof("test", "--update").code == 0
+
+    assert stored_args() == {
+        "dev": ["green", "small"],
+        "extra": ["green", "huge"],
+        "named": ["green", "tiny"],
+        "prod": ["blue", "large"],
+    }
+    assert {case.options.namespace for case in Chart.load(Path("shop")).cases()} == {"shop"}
+
+
 def test_folder_without_environments_stores_values_yaml_with_masks(chartproof: Run) -> None:
     Path("shop/values-dev.yaml").unlink()
     Path("shop/values-prod.yaml").replace("shop/values.yaml")
@@ -170,6 +203,13 @@ def test_case_of_a_deleted_environment_is_refused_with_its_file_name(chartproof:
     edit("chartproof.yaml", "web", "web\ncases: {staging: {namespace: staging}}")
 
     assert "Add the file values-staging.yaml, or remove this entry" in chartproof("test").err
+
+
+def test_case_of_an_encrypted_environment_is_refused_with_the_reason(chartproof: Run) -> None:
+    edit("chartproof.yaml", "web", "web\ncases: {prod: {namespace: prod}}")
+    write(Path("shop"), {"values-prod.yaml": ENCRYPTED})
+
+    assert "may be empty, but not encrypted, excluded or ignored by git" in chartproof("test").err
 
 
 @pytest.mark.parametrize(

@@ -36,10 +36,16 @@ class Environments:
     folder: Path
     section: Mapping[str, Node]
 
-    def cases(self, base: Case, declared_files: Collection[Path]) -> Iterator[Case]:
-        """Yield a case for each matching file, unless it is encrypted or another case uses it."""
+    def shared_case(self, base: Case) -> Case:
+        """Return `base` as an environment, with the settings that all environments share."""
         settings = {key: node for key, node in self.section.items() if key in _SETTINGS}
-        shared = apply(replace(base, is_environment=True), settings)
+        return apply(replace(base, is_environment=True), settings)
+
+    def cases(self, shared: Case, declared_files: Collection[Path]) -> Iterator[Case]:
+        """Yield a case for each matching file, unless it is encrypted or another case uses it.
+
+        Each case adds its file to `shared`, which comes from `shared_case`.
+        """
         names = self._names_by_file()
         skipped = {file.resolve() for file in (*declared_files, *shared.files, *self.encrypted())}
 

@@ -70,20 +70,21 @@ def published_chart(folder: Path) -> Node | None:
 def base_case(folder: Path, name: str = DEFAULTS) -> Case:
     """Return a case with only the `defaults` and `masks` of the repository and the chart.
 
-    In a values folder, the case also has values.yaml, which isn't part of the rendered chart.
+    In a values folder, every case is an environment. So the case also has values.yaml, which isn't
+    part of the rendered chart, and the settings under `environments`.
     Raises InputError with the file, line and YAML path.
     """
     case = Case(name)
-    if published_chart(folder):
-        values = Workspace(folder).find(folder / "values.yaml")
-        case = Case(name, (values,) if values else (), is_environment=True)
-
     for fields in (shared_sections(folder), sections(folder)):
         if "defaults" in fields:
             case = apply(case, fields["defaults"].fields(_DEFAULT_KEYS))
         if "masks" in fields:
             case = replace(case, masks=(*case.masks, *read_masks(fields["masks"])))
-    return case
+
+    if not published_chart(folder):
+        return case
+    values = Workspace(folder).find(folder / "values.yaml")
+    return environments_of(folder).shared_case(replace(case, files=(values,) if values else ()))
 
 
 def environments_of(folder: Path) -> Environments:
@@ -111,11 +112,14 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
         for name, case in ci_cases(folder).items()
     }
 
-    declared_files = [
-        *(file for case in known.values() for file in case.files),
-        *(folder / name for node in entries.values() for name in _values_files(node)),
-    ]
-    for case in environments_of(folder).cases(base, declared_files):
+    environments, shared = environments_of(folder), base
+    declared_files = [file for case in known.values() for file in case.files]
+    if not published_chart(folder):
+        shared = environments.shared_case(base)
+        # Naming a file turns it into an ordinary case, whose Secrets aren't masked.
+        declared_files += [folder / it for node in entries.values() for it in _values_files(node)]
+
+    for case in environments.cases(shared, declared_files):
         name = case.files[-1].stem if case.name in {*known, *_RESERVED_NAMES} else case.name
         if name in known:
             raise InputError(f"{case.home}: another case has the name {name}; rename the file")
@@ -204,7 +208,10 @@ def _describe_missing_values(name: str, known: Collection[str], base: Case) -> s
     near = nearest(name, known)
     if base.is_environment:  # only in a values folder
         hint = f". Or did you mean {near}?" if near else ""
-        return f"has no values. Add the file values-{name}.yaml, or remove this entry{hint}"
+        return (
+            f"has no values. Add the file values-{name}.yaml, or remove this entry{hint}\n"
+            "The file may be empty, but not encrypted, excluded or ignored by git."
+        )
 
     hint = f", did you mean {near}?" if near else "; use values: {} for the defaults"
     return f"has no values, and no ci/{name}-values.yaml{hint}"
