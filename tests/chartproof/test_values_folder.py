@@ -286,6 +286,42 @@ cases: {dev: {values: {debgu: true}}}
         assert f"{key} is set, but no template reads it" in out
 
 
+@pytest.mark.parametrize(
+    "file", ["values.qa.yaml", "qa-values.yaml", "values.yml", "envs/qa/values.yaml"]
+)
+def test_lint_warns_about_an_untested_values_file_until_it_is_excluded(
+    chartproof: Run, file: str
+) -> None:
+    write(Path("shop"), {file: "size: any"})
+
+    code, out, _ = chartproof("lint", "--strict")
+
+    assert code == 1
+    assert f"shop/{file}" in out
+    assert "no case uses this file" in out
+
+    edit("chartproof.yaml", "web", f"web\nenvironments: {{exclude: [{file}]}}")
+    assert chartproof("lint", "--strict").code == 0
+
+
+def test_lint_is_silent_about_files_that_are_used_or_are_no_values(chartproof: Run) -> None:
+    files = {
+        "chartproof.yaml": "chart: web\nenvironments: {values: common-values.yaml}",
+        "common-values.yaml": "",
+        "values.secret.yaml": ENCRYPTED,
+        ".gitignore": "local-values.yaml",
+        "local-values.yaml": "",
+        "kustomization.yaml": "",
+        ".github/workflows/values.yaml": "",
+        "tests/chart/snapshots/prod/values-configmap.yaml": "",
+        "canary/Chart.yaml": "",
+        "canary/values-prod.yaml": "",
+    }
+    write(Path("shop"), files)
+
+    assert chartproof("lint", "shop", "--strict", "--case=prod").code == 0
+
+
 def test_lint_advises_no_extra_case_if_no_environment_renders(chartproof: Run) -> None:
     write(Path("shop"), {"values-dev.yaml": "", "values-prod.yaml": ""})
 

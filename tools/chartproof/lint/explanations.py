@@ -21,7 +21,10 @@ chartproof leaves out the files that git ignores, but Helm includes them when it
 folder. That is a note, or a warning if they change the output or could overflow the release's
 Secret. A `file://` dependency whose source isn't in the repository gets a note too: its copy in
 charts/ is used, and may be out of date. So does an environment that is encrypted. A pattern for
-environments that matches no file is a warning, or a note if it is shared.""",
+environments that matches no file is a warning, or a note if it is shared.
+
+In a values folder, a YAML file with `values` in its name gets a warning if no case uses the file.
+To accept such a file, list it under `environments.exclude`.""",
     tuple(Severity),
 )
 VALUES_ARE_ACCEPTED = Documented(

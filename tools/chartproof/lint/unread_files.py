@@ -1,12 +1,15 @@
 """Findings about the files that Helm reads differently from chartproof."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.file import environments_of
+from chartproof.chart.config.file import all_cases, environments_of
 from chartproof.chart.source.loader import Source
+from chartproof.encryption import find_encrypted
 from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, Severity
+from chartproof.workspace import Workspace, is_chart
 
 _LARGE_BYTES = 256 * 1024
 """If the git-ignored files total more than this, they get a warning instead of a note.
@@ -14,6 +17,12 @@ _LARGE_BYTES = 256 * 1024
 They could overflow the release's Secret, which holds 1 MiB after two rounds of base64.
 """
 _AFFECTS_OUTPUT = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.json")
+_UNTESTED = (
+    "no case uses this file, so its values aren't tested.\n"
+    "If the file is an environment, name it values-NAME.yaml, and put it next to Chart.yaml.\n"
+    "If all environments share the file, list it under environments.values in chartproof.yaml.\n"
+    "If you don't deploy the file, list it under environments.exclude"
+)
 
 
 def unread_files(chart: Chart) -> Iterator[Finding]:
@@ -23,6 +32,9 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     charts/ may differ from their source, and environments that can't be checked.
     """
     yield from unchecked_environments(chart)
+    if chart.download:
+        for file in _untested_values_files(chart.path):
+            yield Finding(_UNTESTED, Severity.WARNING, CHART_LOADS.id, template=str(file))
     if chart.source is None:
         return
 
@@ -70,6 +82,32 @@ def unchecked_environments(chart: Chart) -> Iterator[Finding]:
             template=str(node.file),
             line=node.line,
         )
+
+
+def _untested_values_files(folder: Path) -> list[Path]:
+    """Return a values folder's unused values files, unless they are encrypted or excluded."""
+    environments = environments_of(folder)
+    cases = all_cases(folder)
+    used = {file.resolve() for case in cases for file in (*case.files, *case.object_files)}
+    unused = [
+        file
+        for file in _files_named_values(folder, Workspace(folder))
+        if file.resolve() not in used
+        and not environments.is_excluded(file.relative_to(folder).as_posix())
+    ]
+    encrypted = find_encrypted(unused)
+    return [file for file in unused if file not in encrypted]
+
+
+def _files_named_values(folder: Path, workspace: Workspace) -> Iterator[Path]:
+    """Search a folder, except for links, snapshots, other charts, and what is hidden or ignored."""
+    for path in sorted(folder.iterdir()):
+        if path.name.startswith(".") or path.is_symlink() or workspace.is_ignored(path.resolve()):
+            continue
+        if path.is_file() and path.match("*values*.y*ml"):
+            yield path
+        elif path.is_dir() and path.name != "snapshots" and not is_chart(path):
+            yield from _files_named_values(path, workspace)
 
 
 def _differing_copies(source: Source) -> Iterator[Finding]:

@@ -77,6 +77,11 @@ class Environments:
                 return True
         return False
 
+    def is_excluded(self, file: str) -> bool:
+        """Return whether `exclude` lists a file, which is given by its path from the chart."""
+        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
+        return any(fnmatchcase(file, pattern) for pattern in excluded)
+
     def _names_by_file(self) -> dict[Path, str]:
         workspace = Workspace(self.folder)
 
@@ -89,8 +94,7 @@ class Environments:
         return names
 
     def _case_name(self, file: str, pattern: str) -> str | None:
-        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
-        return None if any(fnmatchcase(file, other) for other in excluded) else _name(file, pattern)
+        return None if self.is_excluded(file) else _name(file, pattern)
 
     def _patterns(self, workspace: Workspace) -> Iterator[str]:
         if "files" not in self.section:
