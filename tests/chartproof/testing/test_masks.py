@@ -9,8 +9,8 @@ import pytest
 from chartproof import yamlio
 from chartproof.chart.config.cases import Mask
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.masks import MASKED, masked
 from chartproof.paths import format_pointer, parse_pointer
-from chartproof.testing.snapshots.masks import MASKED, masked
 from tests.support.charts import chart
 
 BODY = {

@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from chartproof.chart.config.cases import Mask
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.masks import NAME, covers
 from chartproof.kubernetes.names import without_checksum
-from chartproof.testing.snapshots.masks import NAME, covers
 
 _UNSAFE_IN_A_FILE_NAME = re.compile(r"[^a-z0-9._-]+")
 

@@ -8,12 +8,12 @@ from typing import Any
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.masks import NAME, masked
 from chartproof.chart.rendering.pinning import EARLY, LATE, Draw, render_pinned
 from chartproof.chart.rendering.release import Release
 from chartproof.comparison import Sides, changes
 from chartproof.paths import FieldPath, format_pointer, name_of
 from chartproof.testing.snapshots.identity import by_file_name
-from chartproof.testing.snapshots.masks import NAME, masked
 
 _PLAIN_NAME = re.compile(r"[A-Za-z_][\w.-]*")
 """An item's name that needs no quotes in a suggested mask, and can't be taken for an index."""

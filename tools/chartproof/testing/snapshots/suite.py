@@ -14,6 +14,7 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import all_cases
+from chartproof.chart.rendering.masks import with_secrets_masked
 from chartproof.chart.rendering.pinning import FIXED, Draw
 from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
@@ -23,7 +24,6 @@ from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.location import read_pins
-from chartproof.testing.snapshots.masks import with_secrets_masked
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.report import Change, Result
 from chartproof.testing.snapshots.texts import render_case

@@ -10,6 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.masks import masked, matching_paths
 from chartproof.chart.rendering.pinning import Draw, render_pinned
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
@@ -18,7 +19,6 @@ from chartproof.paths import dig
 from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
 from chartproof.testing.snapshots.identity import Identity, file_names
-from chartproof.testing.snapshots.masks import masked, matching_paths
 from chartproof.testing.snapshots.versions import without_app_version_label, without_version_labels
 from chartproof.testing.snapshots.writer import to_yaml
 

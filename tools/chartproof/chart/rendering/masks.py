@@ -1,4 +1,4 @@
-"""Masking fields in snapshots."""
+"""Masking fields, so that no snapshot or report shows them."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
