@@ -348,19 +348,16 @@ def test_package_is_refused(chartproof: Run) -> None:
     assert "give Helm shop/charts/web-1.0.0.tgz" in err
 
 
-def test_changed_values_select_the_folder_and_diff_points_to_the_test(chartproof: Run) -> None:
+def test_changed_values_select_the_folder_for_the_test_and_for_diff(chartproof: Run) -> None:
     assert "no chart has changed" in chartproof("test", "--changed-since=HEAD").err
     edit("values.yaml", "red", "pink")
 
     assert "FAILED shop" in chartproof("test", "--changed-since=HEAD").out
-    assert chartproof("diff", "--strict", "--changed-since=HEAD").out.splitlines() == [
-        "shop: the published chart is the same. To see what your values change, read the snapshots",
-        "1 chart: 1 unchanged",
-    ]
-    assert "run `chartproof test`" in chartproof("diff", "git:HEAD", "shop").out
+    assert '"red" -> "pink"' in chartproof("diff", "--changed-since=HEAD").out
 
 
 def test_diff_compares_only_the_teams_cases_and_allows_going_back(chartproof: Run) -> None:
+    write(Path("shop"), {"values.yaml": "privileged: false"})  # A Pod can't change that field.
     edit("Chart.yaml", "1.0.0", "1.0.1")
     commit(HERE)
     edit("Chart.yaml", "1.0.1", "1.0.0")

@@ -14,10 +14,10 @@ from chartproof import yamlio
 
 @dataclass
 class Site:
-    """A fake web server. `pages` maps each path to its content, or to a URL to redirect to."""
+    """A fake web server. `pages` maps a path to content, a URL to redirect to, or an error code."""
 
     url: str = ""
-    pages: dict[str, bytes | str] = field(default_factory=dict)
+    pages: dict[str, bytes | str | int] = field(default_factory=dict)
     has_password: list[bool] = field(default_factory=list)
     """For each request, whether it had an Authorization header."""
     login: str = ""
@@ -36,11 +36,11 @@ def serving(certificate: tuple[Path, Path] | None = None) -> Iterator[Site]:
             if site.login and self.headers["Authorization"] != expected:
                 self.send_error(401)
                 return
-            if self.path not in site.pages:
-                self.send_error(404)
+            page = site.pages.get(self.path, 404)
+            if isinstance(page, int):
+                self.send_error(page)
                 return
 
-            page = site.pages[self.path]
             self.send_response(302 if isinstance(page, str) else 200)
             if isinstance(page, str):
                 self.send_header("Location", page)

@@ -121,7 +121,7 @@ def check_values_folder(runner: CiRunner, url: str) -> None:
     write(team / "ours", {"Chart.yaml": chart_yaml.replace("1.0.0", "1.0.1")})
     _, check = action_steps(ACTION, {"changed-since": "HEAD"})
     assert runner.run(check, team).stdout.endswith("chartproof failed in: test\n")
-    assert "shop 1.0.0 → 1.0.1" in (runner.folder / "summary.md").read_text()
+    assert "ours: shop 1.0.0 → 1.0.1" in (runner.folder / "summary.md").read_text()
 
 
 @pytest.mark.slow

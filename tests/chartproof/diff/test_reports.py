@@ -11,10 +11,10 @@ from markdown_it import MarkdownIt
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff import Verdict
+from chartproof.diff.cases import Skipped
 from chartproof.diff.change import Change, Level
 from chartproof.diff.markdown import format_markdown
 from chartproof.diff.reports import format_json
-from chartproof.diff.verdict import Skipped
 from tests.chartproof.diff.planted import planted, text_of
 
 SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")

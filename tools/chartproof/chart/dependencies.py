@@ -21,13 +21,23 @@ _Entry = dict[str, Any]
 
 _URL = re.compile(r'://(?:[^/\s]*@)?(?P<host>[^/?#\s"]*)[^\s"]*(?<!:)')
 """Matches a URL after its scheme. A colon at the end belongs to the message around the URL."""
+_VERSION_IS_GONE = re.compile(
+    r"can't get a valid version|chart not found in repo"  # The index doesn't list the version.
+    r"|could not download http.*: 404 Not Found$"  # The index lists an archive that was deleted.
+    r"|could not download oci://.*: not found$"
+)
+"""Matches Helm's errors for a repository that answers, and doesn't have the version."""
+
+
+class DownloadError(InputError):
+    """A download failed for a reason that may pass, such as an outage or a missing login."""
 
 
 def download_missing(folder: Path) -> Iterator[Path]:
     """Download the missing subcharts of a chart and its `file://` dependencies, and yield them.
 
     Outdated archives are replaced. Versions come from Chart.lock, if Chart.yaml allows them.
-    Raises InputError.
+    Raises InputError, which is a DownloadError if another try may succeed.
     """
     chart = Chart.load(folder, as_is=True)
     if not chart.source:
@@ -87,7 +97,8 @@ def _download_archives(folder: Path, repository: str, entries: list[_Entry]) -> 
             names = ", ".join(entry["name"] for entry in entries)
             # Any part of an address but its host may hold a token.
             reason = _URL.sub(r"://\g<host>/...", str(error))
-            raise InputError(
+            error_class = InputError if _VERSION_IS_GONE.search(reason) else DownloadError
+            raise error_class(
                 f"{folder}: cannot fetch the subcharts {names}: {reason}",
                 details=[f"  {line}" for line in _advice(repository, reason)],
             ) from None

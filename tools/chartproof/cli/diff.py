@@ -68,6 +68,9 @@ def diff(
     OLD and NEW are a folder, an archive, REVISION:PATH, git:REVISION, oci://..., a URL, or
     NAME@VERSION with --repo. For several charts, give git:REVISION and their folders, or
     --changed-since in place of OLD.
+
+    An environment goes from its old values to its new values. In a values folder, the command fails
+    if that upgrade would be refused, or would delete a PersistentVolumeClaim or a StatefulSet.
     """
     from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
     from chartproof.diff import CaseSelection, compare_charts
@@ -85,5 +88,5 @@ def diff(
         verdict = compare_charts(before, after, chosen)
     print_one(verdict, output)
 
-    if strict and not verdict.is_bump_enough:
+    if verdict.is_blocked or (strict and not verdict.is_bump_enough):
         raise typer.Exit(1)

@@ -1,6 +1,7 @@
 """Printing the upgrade of one chart, or of every chart in a repository."""
 
 import json
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -12,7 +13,8 @@ from tempfile import TemporaryDirectory
 from rich.console import Console
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.file import published_chart
+from chartproof.chart.config.file import all_cases
+from chartproof.chart.dependencies import DownloadError
 from chartproof.chart.source.loader import read_metadata
 from chartproof.chart.source.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, require_rereadable, select
@@ -20,12 +22,14 @@ from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
 from chartproof.diff.markdown import COMMENT_LIMIT, format_markdown
 from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import format_json, print_verdict
+from chartproof.diff.verdict import BLOCKED, NOT_COMPARED
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
 from chartproof.git import find_superproject, path_in
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
+_UNCHANGED = str(Level.NONE)
 _MIN_MARKDOWN_LENGTH = 5000
 """The lowest length limit for one chart's report, however many charts share a PR comment."""
 
@@ -35,8 +39,16 @@ class _Upgrade:
     """One chart's formatted report and verdict, which a child process can send back."""
 
     text: str
-    level: Level
+    status: str
     is_bump_enough: bool
+    withheld: Sequence[str]
+
+
+@dataclass(frozen=True)
+class _NotCompared:
+    """Why a chart's old version can't be loaded, now or later."""
+
+    reason: str
 
 
 def is_one_pair(references: Sequence[str]) -> bool:
@@ -50,6 +62,9 @@ def is_one_pair(references: Sequence[str]) -> bool:
 
 def print_one(verdict: Verdict, output: str) -> None:
     """Print the verdict on one chart."""
+    for error in verdict.withheld:
+        echo(error, err=True)
+
     if output == "text":
         print_verdict(verdict)
     else:
@@ -89,17 +104,24 @@ def diff_repository(
         selection.charts = [*earlier]
 
         limit = max(COMMENT_LIMIT // (len(earlier) or 1), _MIN_MARKDOWN_LENGTH)
-        upgrades = dict(selection.run(partial(_compare, earlier, tree, old, chosen, output, limit)))
+        compare = partial(_compare, earlier, tree, old, chosen, output, limit, strict=strict)
+        results = dict(selection.run(compare))
+
+    upgrades = {chart: it for chart, it in results.items() if isinstance(it, _Upgrade)}
+    not_compared = {chart: it for chart, it in results.items() if isinstance(it, _NotCompared)}
+    for chart, upgrade in upgrades.items():
+        for error in upgrade.withheld:
+            echo(f"{chart}: {error}", err=True)
 
     unpaired = {"new": [*map(str, new)], "removed": removed}
     if output == "json":
-        _print_json(upgrades, unpaired)
+        _print_json(upgrades, not_compared, unpaired)
     else:
-        _print_all(upgrades, [*_summary(upgrades, unpaired, selection)], output)
+        _print_all(upgrades, [*_summary(upgrades, not_compared, unpaired, selection)], output)
 
-    selection.finish(
-        has_failed=strict and not all(upgrade.is_bump_enough for upgrade in upgrades.values())
-    )
+    is_blocked = any(upgrade.status == BLOCKED for upgrade in upgrades.values())
+    is_too_low = not all(upgrade.is_bump_enough for upgrade in upgrades.values())
+    selection.finish(has_failed=is_blocked or (strict and is_too_low))
 
 
 def _pair_with_earlier(
@@ -144,10 +166,22 @@ def _compare(
     output: str,
     limit: int,
     chart: Path,
-) -> _Upgrade:
-    old = load_checked_out(tree, earlier[chart], revision)
-    verdict = compare_charts(old, Chart.load(chart), chosen)
-    return _Upgrade(_format(verdict, output, limit), verdict.level, verdict.is_bump_enough)
+    *,
+    strict: bool,
+) -> _Upgrade | _NotCompared:
+    new = Chart.load(chart)
+    try:
+        old = load_checked_out(tree, earlier[chart], revision)
+    except InputError as error:
+        if strict or isinstance(error, DownloadError):
+            raise
+        all_cases(chart)  # The new side's own mistakes must still fail.
+        # The further lines can quote a file, and so a password.
+        return _NotCompared(f"the old version can't be loaded: {str(error).splitlines()[0]}")
+
+    verdict = compare_charts(old, new, chosen)
+    text = _format(verdict, output, limit)
+    return _Upgrade(text, verdict.status, verdict.is_bump_enough, verdict.withheld)
 
 
 def _format(verdict: Verdict, output: str, limit: int) -> str:
@@ -161,15 +195,21 @@ def _format(verdict: Verdict, output: str, limit: int) -> str:
     return text.getvalue()
 
 
-def _print_json(upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]]) -> None:
+def _print_json(
+    upgrades: Mapping[Path, _Upgrade],
+    not_compared: Mapping[Path, _NotCompared],
+    unpaired: Mapping[str, Sequence[str]],
+) -> None:
     compared = [
         {"path": str(chart), **json.loads(upgrade.text)} for chart, upgrade in upgrades.items()
     ]
-    echo(json.dumps({"compared": compared, **unpaired}, indent=2, ensure_ascii=False))
+    reasons = [{"path": str(chart), "reason": it.reason} for chart, it in not_compared.items()]
+    report = {"compared": compared, "notCompared": reasons, **unpaired}
+    echo(json.dumps(report, indent=2, ensure_ascii=False))
 
 
 def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output: str) -> None:
-    texts = [upgrade.text for upgrade in upgrades.values() if upgrade.level > Level.NONE]
+    texts = [upgrade.text for upgrade in upgrades.values() if upgrade.status != _UNCHANGED]
     if output == "text":
         echo("\n".join([*texts, *summary]))
         return
@@ -181,23 +221,25 @@ def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output
 
 
 def _summary(
-    upgrades: Mapping[Path, _Upgrade], unpaired: Mapping[str, Sequence[str]], selection: Selection
+    upgrades: Mapping[Path, _Upgrade],
+    not_compared: Mapping[Path, _NotCompared],
+    unpaired: Mapping[str, Sequence[str]],
+    selection: Selection,
 ) -> Iterator[str]:
     yield from (f"{label}: {', '.join(paths)}" for label, paths in unpaired.items() if paths)
     if too_low := [str(chart) for chart, upgrade in upgrades.items() if not upgrade.is_bump_enough]:
         yield f"version too low: {', '.join(too_low)}"
+    if blocked := [str(chart) for chart, upgrade in upgrades.items() if upgrade.status == BLOCKED]:
+        yield f"{BLOCKED}: {', '.join(blocked)}"
+    for chart, result in not_compared.items():
+        yield f"{NOT_COMPARED}: {chart}, because {result.reason}"
 
-    # Without this line, a pull request that edits only values would seem to change nothing.
-    for folder, upgrade in upgrades.items():
-        if upgrade.level is Level.NONE and published_chart(folder):
-            advice = "To see what your values change, read the snapshots"
-            yield f"{folder}: the published chart is the same. {advice}"
-
-    levels = [upgrade.level for upgrade in upgrades.values()]
-    counts = {str(level): levels.count(level) for level in (Level.MAJOR, Level.MINOR, Level.PATCH)}
-    counts["unchanged"] = levels.count(Level.NONE)
+    statuses = Counter(upgrade.status for upgrade in upgrades.values())
+    labels = map(str, (BLOCKED, Level.MAJOR, Level.MINOR, Level.PATCH))
+    counts = {label: statuses[label] for label in labels}
+    counts["unchanged"] = statuses[_UNCHANGED]
     counts |= {label: len(paths) for label, paths in unpaired.items()}
-    counts["not compared"] = len(selection.errors)
+    counts[NOT_COMPARED] = statuses[NOT_COMPARED] + len(not_compared) + len(selection.errors)
 
     listed = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
     yield pluralize(sum(counts.values()), "chart") + (f": {listed}" if listed else "")

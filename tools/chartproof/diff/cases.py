@@ -3,9 +3,10 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NamedTuple
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.cases import Case
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.config.file import all_cases, base_case
 from chartproof.errors import InputError, nearest
 
@@ -28,14 +29,49 @@ class CaseSelection:
         return not (self.names or self.files or self.sets)
 
 
-def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
+class CasePair(NamedTuple):
+    """The case that is installed with the old chart, and the case that it is upgraded to.
+
+    Only an environment goes from its old values to its new values. Any other case stands for a
+    user who upgrades without editing their values, so both sides are the same.
+    """
+
+    old: Case
+    new: Case
+    is_environment: bool = False
+
+    @property
+    def is_edited(self) -> bool:
+        """Whether the values change. Raises InputError if the new values don't load."""
+        return self.is_environment and self.old.values != self.new.values
+
+
+@dataclass(frozen=True)
+class Skipped:
+    """A case that could not be compared, and why."""
+
+    case: str
+    reason: str
+
+
+class SelectedCases(NamedTuple):
+    """The cases to compare, the environments that have no upgrade, and both charts' masks."""
+
+    pairs: list[CasePair]
+    not_compared: list[Skipped]
+    masks: list[Mask]
+
+
+def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCases:
     """Return the selected cases: by default, the defaults and the cases of both charts.
 
-    Cases that are expected to fail are left out. If a case differs between the charts, both
-    versions are returned. Raises InputError for an unknown name.
+    Cases that are expected to fail are left out. If a case differs between the charts, and is no
+    environment, both versions are returned. Raises InputError for an unknown name.
     """
-    old_cases = {case.name: case for case in old.cases() if is_readable(case)}
+    earlier = all_cases(old.path) if old.download else old.cases()
+    old_cases = {case.name: case for case in earlier if is_readable(case)}
     new_cases = {case.name: case for case in all_cases(new.path)}
+    masks = [*dict.fromkeys(it for case in (*earlier, *new_cases.values()) for it in case.masks)]
 
     if selection.names:
         known = {**old_cases, **new_cases}
@@ -51,13 +87,42 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
         chosen = list(selection.names)
     elif selection.files or selection.sets:
         base = base_case(new.path, "given values") if new.download else Case("given values")
-        return [base.with_values(selection.files, selection.sets)]
+        given = base.with_values(selection.files, selection.sets)
+        return SelectedCases([CasePair(given, given)], [], masks)
     else:
         defaults = next(iter(new_cases))
         chosen = list(dict.fromkeys((defaults, *old_cases, *new_cases)))
 
-    cases = [case for name in chosen for case in _cases_named(name, old_cases, new_cases)]
-    return [case.with_values(selection.files, selection.sets) for case in cases]
+    def overridden(case: Case) -> Case:
+        return case.with_values(selection.files, selection.sets)
+
+    # A packaged chart doesn't say which values were deployed with it.
+    has_folders = all(chart.source or chart.download for chart in (old, new))
+    selected = SelectedCases([], [], masks)
+    for name in chosen:
+        before, after = old_cases.get(name), new_cases.get(name)
+        case = after or old_cases[name]
+        if not (has_folders and case.is_environment) or case.expected_failure is not None:
+            cases = map(overridden, _unedited_cases(before, after))
+            selected.pairs.extend(CasePair(same, same) for same in cases)
+        elif reason := _why_not_an_upgrade(before, after):
+            selected.not_compared.append(Skipped(name, reason))
+        else:
+            # The new options describe the cluster as it is now, which both releases run in.
+            installed = replace(old_cases[name], options=case.options)
+            selected.pairs.append(CasePair(overridden(installed), overridden(case), True))
+    return selected
+
+
+def _why_not_an_upgrade(old: Case | None, new: Case | None) -> str | None:
+    """Return why an environment has no upgrade to compare, or None if it has one."""
+    if new is None:
+        return "it is no longer an environment"
+    if old is None or old.expected_failure is not None:
+        return "it has no earlier values that chartproof can read"
+    if (old.options.release, old.options.namespace) != (new.options.release, new.options.namespace):
+        return "its release or namespace changed, so Helm would make a new install"
+    return None
 
 
 def is_readable(case: Case) -> bool:
@@ -69,12 +134,15 @@ def is_readable(case: Case) -> bool:
     return True
 
 
-def _cases_named(
-    name: str, old_cases: dict[str, Case], new_cases: dict[str, Case]
-) -> Iterator[Case]:
-    old, new = old_cases.get(name), new_cases.get(name)
+def _unedited_cases(old: Case | None, new: Case | None) -> Iterator[Case]:
+    """Yield each version of a case, for the users who keep that version's values."""
     if new and new.expected_failure is None:
         yield new
     is_same = old and new and (old.values, old.options) == (new.values, new.options)
     if old and old.expected_failure is None and not is_same:
-        yield replace(old, name=f"{name} (old values)" if new else name)
+        yield with_old_label(old) if new else old
+
+
+def with_old_label(case: Case) -> Case:
+    """Name the old version of a case, so that a report can tell it from the new version."""
+    return replace(case, name=f"{case.name} (old values)")

@@ -12,7 +12,7 @@ from chartproof.comparison import MISSING, FieldChange, field_changes
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource
 from chartproof.diff.redaction import is_secret_name, redacted
-from chartproof.diff.upgrade import Upgrade, applied_objects, render_upgrade, simulate_install
+from chartproof.diff.upgrade import Upgrade, applied_objects, render_parsed, render_upgrade
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath, fields
 
@@ -96,8 +96,9 @@ class _Comparison:
 
     @cached_property
     def _second_install_changes(self) -> Differences:
+        old = self.upgrade.old
         try:
-            other = simulate_install(self.upgrade.old.chart, self.upgrade.case, variant=1)
+            other = render_parsed(old.chart, old.values, old.options, variant=1)
         except ChartproofError:
             return {}
         return self._changes_in(other)

@@ -21,17 +21,23 @@ from chartproof.paths import fields
 REUSE_VALUES = "reuse-values-fails"
 
 
-def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Change:
-    """Turn the new chart's render error into a change.
+def render_failure(
+    error: ChartproofError, installed: Release, new: Chart, values: Mapping[str, Any]
+) -> Change:
+    """Turn the error of an upgrade to the `new` chart and `values` into a change.
 
     The change is routine if an upgrade to the old chart fails with the same error.
     """
+    chart, what = "the new chart", "values that the old one accepts"
+    if values != installed.values:
+        chart, what = "the chart", "the new values"
+
     if isinstance(error, ValuesError):
         rule, subject = "values-refused", VALUES
-        summary = "the new chart rejects values that the old one accepts"
+        summary = f"{chart} rejects {what}"
     elif isinstance(error, TemplateError | ManifestError):
         rule, subject = "render-fails", VALUES
-        summary = "the new chart fails with values that the old one accepts"
+        summary = f"{chart} fails with {what}"
     else:
         rule, subject = "upgrade-refused", CHART_YAML
         summary = "Helm rejects the new chart"
@@ -52,7 +58,8 @@ def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
     in pkg/action/upgrade.go). The new subcharts' defaults still fill in what those values lack.
     """
     installed, new = upgrade.old, upgrade.new.chart
-    if new.values == installed.chart.values:
+    is_edited = upgrade.new.values != installed.values  # Nobody reuses the values then.
+    if is_edited or new.values == installed.chart.values:
         return
 
     values = _coalesced(installed)

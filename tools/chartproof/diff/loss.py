@@ -18,6 +18,14 @@ class Loss(NamedTuple):
 
 
 _WORKLOADS = ("Deployment", "DaemonSet", "StatefulSet", "ReplicaSet", "Pod")
+_DELETIONS = (
+    "kind-changes",
+    "object-becomes-hook",
+    "object-deleted",
+    "object-renamed",
+    "volumes-deleted",
+)
+"""The rules that, as a major change, mean that an object or its claims are deleted."""
 _ROUTE = Loss(Level.MAJOR, "its hosts and paths stop working")
 _PERMISSIONS = Loss(Level.MINOR, "its permissions are revoked")
 _MONITORING = Loss(Level.MINOR, "its metrics or alerts stop")
@@ -44,6 +52,12 @@ LOSSES = {
     "HorizontalPodAutoscaler": Loss(Level.MINOR, "the number of pods no longer follows the load"),
     "ScaledObject": Loss(Level.MINOR, "the number of pods no longer follows the load"),
 }
+
+
+def deletes_storage(change: Change) -> bool:
+    """Return whether a change deletes a PersistentVolumeClaim or a StatefulSet."""
+    is_storage = change.subject.startswith(("PersistentVolumeClaim/", "StatefulSet/"))
+    return is_storage and change.rule in _DELETIONS and change.level is Level.MAJOR
 
 
 def find_removed_objects(upgrade: Upgrade) -> Iterator[Change]:

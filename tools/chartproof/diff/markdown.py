@@ -14,6 +14,7 @@ from chartproof.diff.wording import (
     entries,
     format_cases,
     format_charts,
+    format_folder,
     format_place,
     one_line,
 )
@@ -51,18 +52,22 @@ def format_markdown(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
 
 def _parts(verdict: Verdict) -> Iterator[tuple[str, str]]:
     """Yield the comment in parts, each with the text that closes it if the comment ends there."""
-    name = quote(verdict.new.name[:_TEXT_LIMIT], safe="").replace("--", "-%2D")
+    # A team may have two values folders for one chart.
+    name = format_folder(verdict.new) if verdict.new.download else verdict.new.name
+    name = quote(name[:_TEXT_LIMIT], safe="").replace("--", "-%2D")
     charts = _escape(format_charts(verdict)).replace(r"-\>", "→")
-    yield f"<!-- chartproof diff {name} -->\n### {charts}: {verdict.level}\n\n", ""
+    yield f"<!-- chartproof diff {name} -->\n### {charts}: {verdict.status}\n\n", ""
     for line in conclusion(verdict):
         yield f"- {_escape(line)}\n", ""
     yield "\n", ""
 
     changes = entries(verdict)
     specific = [change for change in changes if not change.is_routine]
-    for row in _table([change for change in specific if change.level > Level.PATCH], verdict):
+    # After an edit of an environment, the reader wants to see the restarts, which are patches.
+    folded = Level.NONE if verdict.edited else Level.PATCH
+    for row in _table([change for change in specific if change.level > folded], verdict):
         yield row, ""
-    patches = [change for change in specific if change.level <= Level.PATCH]
+    patches = [change for change in specific if change.level <= folded]
     yield from _folded_table(f"{len(patches)} patch", patches, verdict)
     routine = [change for change in changes if change.is_routine]
     yield from _folded_table(ROUTINE, routine, verdict)

@@ -182,16 +182,18 @@ def _write_tree(clone: Path, revision: str, tree: Path, index_file: Path) -> Non
 
 
 def load_checked_out(tree: Path, path: str, revision: str) -> Chart:
-    """Load a chart from a tree that `check_out` wrote, and download its subcharts.
+    """Load a chart from a tree that `check_out` wrote, download its subcharts, and check its cases.
 
-    Raises InputError.
+    Raises InputError, which is a DownloadError if another try may succeed.
     """
     try:
         folder = Workspace(tree).resolve(tree / path)
         list(download_missing(folder))
-        return Chart.load(folder)
+        chart = Chart.load(folder)
+        chart.cases()
+        return chart
     except InputError as error:
-        raise InputError(str(error).replace(f"{tree}{os.sep}", f"{revision}:")) from error
+        raise type(error)(str(error).replace(f"{tree}{os.sep}", f"{revision}:")) from error
 
 
 def _charts_hint(tree: Path) -> str:

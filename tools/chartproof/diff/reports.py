@@ -91,10 +91,12 @@ def format_json(verdict: Verdict) -> str:
         "new": _chart_as_json(verdict.new),
         "level": str(verdict.level),
         "isRefused": verdict.is_refused,
+        "isBlocked": verdict.is_blocked,
         "neededVersion": None if verdict.needed is None else str(verdict.needed),
         "isBumpEnough": verdict.is_bump_enough,
         "cases": list(verdict.cases),
         "skipped": [asdict(skipped) for skipped in verdict.skipped],
+        "notCompared": [asdict(skipped) for skipped in verdict.not_compared],
         "unreached": [*map(_lines_as_json, verdict.unreached)],
         "withoutEffect": [*map(_lines_as_json, verdict.without_effect)],
         "changes": [

@@ -4,18 +4,20 @@ This only changes a report's text and never a change's level, so hiding too much
 """
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
+from chartproof.chart.config.cases import Mask
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.masks import masked_values
 from chartproof.chart.rendering.release import Release
 from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change
 from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, hidden_change, is_secret_name
 from chartproof.errors import SECRET_NAME
 from chartproof.kubernetes.texts import text_at, texts
-from chartproof.paths import FieldPath
+from chartproof.paths import FieldPath, leaves
 
 _INLINE = re.compile(
     rf"""
@@ -37,25 +39,50 @@ _LOOSE_NAME = re.compile(
     re.IGNORECASE,
 )
 """Names that may mean a secret: enough to hide the value, but not to rate its change as major."""
-_TOO_COMMON_TO_HIDE = re.compile(r"[a-z-]*|.{0,5}")
-"""Secrets that aren't hidden inside other text: plain words, and very short ones.
-
-A password such as `postgres` is also part of names and images, which must stay readable.
-"""
-
-
-def collect_secrets(releases: Iterable[Release]) -> list[str]:
-    """Return the passwords in Secrets and after flags such as `--password`, longest first."""
-    found = {secret for release in releases for secret in _secrets_in(release)}
-    return sorted(found - {"", "true", "false"}, key=lambda secret: (-len(secret), secret))
+_PLAIN_WORDS = re.compile(r"[a-z-]*")
+"""A chart's own password, such as `postgres`, is often part of names and images too."""
+_MIN_LENGTH_IN_TEXT = 6
+"""A shorter secret would appear inside other text by chance."""
 
 
-def without_secrets(change: Change, secrets: list[str]) -> Change:
+class Secrets(NamedTuple):
+    """What to hide: `whole` as a field's value, and `in_text` in any text, longest first."""
+
+    whole: set[str]
+    in_text: list[str]
+
+
+def collect_secrets(
+    releases: Sequence[Release],
+    masks: Sequence[Mask] = (),
+    environments: Iterable[Mapping[str, Any]] = (),
+) -> Secrets:
+    """Collect what no report may show.
+
+    These are the passwords in Secrets and after flags such as `--password`, whatever the `masks`
+    hide, and the passwords in the values of `environments`, which an error can quote.
+    """
+    rendered = {secret for release in releases for secret in _secrets_in(release)}
+
+    manifests = (manifest for release in releases for manifest in release.manifests)
+    masked = (value for manifest in manifests for value in masked_values(manifest, masks))
+    passwords = (password for values in environments for password in _passwords_in(values))
+    declared = {str(value).strip() for value in (*masked, *passwords) if value}
+
+    texts = declared | {secret for secret in rendered if not _PLAIN_WORDS.fullmatch(secret)}
+    in_text = [text for text in texts if len(text) >= _MIN_LENGTH_IN_TEXT]
+    return Secrets(
+        whole=(rendered | declared) - {"", "true", "false"},
+        in_text=sorted(in_text, key=lambda text: (-len(text), text)),
+    )
+
+
+def without_secrets(change: Change, secrets: Secrets) -> Change:
     """Hide the known `secrets` in a change, and whatever looks like one in its fields."""
     return replace(
         change,
-        message=_without_known(change.message, secrets),
-        notes=tuple(_without_known(note, secrets) for note in change.notes),
+        message=without_known(change.message, secrets),
+        notes=tuple(without_known(note, secrets) for note in change.notes),
         fields=tuple(_hide_field(field, secrets) for field in change.fields),
     )
 
@@ -64,6 +91,15 @@ def _secrets_in(release: Release) -> Iterator[str]:
     for manifest, path in texts(release):
         if is_secret_name(_label(manifest, path)):
             yield text_at(manifest, path).strip()
+
+
+def _passwords_in(values: Mapping[str, Any]) -> Iterator[Any]:
+    for path, value in leaves(values):
+        key = str(path[-1]) if path else ""
+        # By convention, `existingSecret` and `secretKeys` only say where a password is.
+        is_reference = any(str(step).startswith(("existing", "secretKeys")) for step in path)
+        if (is_secret_name(key) or _has_loose_name(key)) and not is_reference:
+            yield value
 
 
 def _label(manifest: Manifest, path: FieldPath) -> str:
@@ -77,7 +113,7 @@ def _label(manifest: Manifest, path: FieldPath) -> str:
     return previous if previous.startswith("-") and "=" not in previous else ""
 
 
-def _hide_field(field: FieldChange, secrets: list[str]) -> FieldChange:
+def _hide_field(field: FieldChange, secrets: Secrets) -> FieldChange:
     is_secret = any(map(_has_loose_name, field.path))
     old, new = (_hide(side, secrets, is_secret) for side in (field.old, field.new))
     return hidden_change(field.path, old, new)
@@ -87,7 +123,7 @@ def _has_loose_name(name: object) -> bool:
     return isinstance(name, str) and _LOOSE_NAME.search(name) is not None
 
 
-def _hide(body: Any, secrets: list[str], is_secret: bool) -> Any:
+def _hide(body: Any, secrets: Secrets, is_secret: bool) -> Any:
     if isinstance(body, Mapping):
         # In {name: ..., value: ...}, as in `env`, the name says whether the value is secret.
         names = {"value": body.get("name")}
@@ -98,15 +134,17 @@ def _hide(body: Any, secrets: list[str], is_secret: bool) -> Any:
     if isinstance(body, list):
         return [_hide(item, secrets, is_secret) for item in body]
 
+    if isinstance(body, int | float) and str(body) in secrets.in_text:
+        return HIDDEN
     if not isinstance(body, str) or body in ("", HIDDEN, HIDDEN_CHANGED):
         return body
-    if is_secret or body.strip() in secrets:
+    if is_secret or body.strip() in secrets.whole:
         return HIDDEN
-    return _INLINE.sub(rf"\g<label>{HIDDEN}", _without_known(body, secrets))
+    return _INLINE.sub(rf"\g<label>{HIDDEN}", without_known(body, secrets))
 
 
-def _without_known(text: str, secrets: list[str]) -> str:
-    for secret in secrets:
-        if not _TOO_COMMON_TO_HIDE.fullmatch(secret):
-            text = text.replace(secret, HIDDEN)
+def without_known(text: str, secrets: Secrets) -> str:
+    """Hide the known `secrets` inside a text."""
+    for secret in secrets.in_text:
+        text = text.replace(secret, HIDDEN)
     return text

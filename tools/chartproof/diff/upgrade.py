@@ -30,7 +30,6 @@ class Upgrade:
     `baseline` with `new`, because some hooks are rendered only in an upgrade.
     """
 
-    case: Case
     old: Release
     baseline: Release
     new: Release
@@ -39,18 +38,18 @@ class Upgrade:
     hooks: Pairing
 
 
-def simulate_install(chart: Chart, case: Case, variant: int = 0) -> Release:
+def simulate_install(chart: Chart, case: Case) -> Release:
     """Render a case as an install, with `now` in the past. Raises the same errors as `render`."""
-    return render_parsed(chart, case.values, replace(case.options, is_upgrade=False), variant)
+    return render_parsed(chart, case.values, replace(case.options, is_upgrade=False))
 
 
 def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
-    """Render a case as an upgrade of `installed`. Raises the same errors as `render`."""
+    """Render a case's values as an upgrade of `installed`. Raises the same errors as `render`."""
     new = render_upgrade(installed, chart, case.values)
     baseline = _render_baseline(installed)
     routine, objects = split_upgrade(_objects(installed), _objects(baseline), _objects(new))
     hooks = pair_hooks(_hooks(baseline), _hooks(new))
-    return Upgrade(case, installed, baseline, new, objects, routine, hooks)
+    return Upgrade(installed, baseline, new, objects, routine, hooks)
 
 
 def render_upgrade(

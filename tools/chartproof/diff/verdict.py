@@ -4,12 +4,22 @@ import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain
+from typing import NamedTuple
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.cases import Case
+from chartproof.chart.config.cases import Mask
 from chartproof.comparison import FieldChange
 from chartproof.diff.addresses import find_broken_addresses
-from chartproof.diff.cases import CaseSelection, is_readable, select_cases
+from chartproof.diff.blocking import Block, find_block
+from chartproof.diff.cases import (
+    CasePair,
+    CaseSelection,
+    Skipped,
+    is_readable,
+    select_cases,
+    with_old_label,
+)
 from chartproof.diff.change import Change, Level, merge_cases, merge_key, needed_version
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
@@ -22,7 +32,7 @@ from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
 from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
 from chartproof.diff.schema import schema_changes
-from chartproof.diff.secrets import collect_secrets, without_secrets
+from chartproof.diff.secrets import collect_secrets, without_known, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import value_changes
 from chartproof.errors import ChartproofError, InputError
@@ -50,17 +60,23 @@ RELEASE_CHECKS: Sequence[Check] = (
 )
 """The checks that run once on each case."""
 
+BLOCKED, NOT_COMPARED = "blocked", "not compared"
 _REPORTED_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
+_SEE_THE_LOG = "The error is in the log (stderr)"
 _MAX_TRIAL_CASES = 6
 """How many cases to test a removed value in. Each costs up to four renders."""
 
 
-@dataclass(frozen=True)
-class Skipped:
-    """A case that could not be compared, and why."""
+class _Outcome(NamedTuple):
+    """The result of one case. `upgrade` is None if either side fails to render.
 
-    case: str
-    reason: str
+    `withheld` is an error that the report may not show.
+    """
+
+    upgrade: Upgrade | None = None
+    changes: Sequence[Change] = ()
+    skipped: Skipped | None = None
+    withheld: str = ""
 
 
 @dataclass(frozen=True)
@@ -70,6 +86,9 @@ class Verdict:
     `unreached` are the changed template lines that no case reaches. `without_effect` are the
     changed lines that a case does reach, and is filled only if no case shows any difference. Both
     are empty if the user chose cases or gave values.
+
+    `edited` names the environments whose values change, and `not_compared` those that have no
+    upgrade to compare. `withheld` are errors for the log only, since they may quote a masked value.
     """
 
     old: Chart
@@ -79,13 +98,40 @@ class Verdict:
     skipped: Sequence[Skipped] = ()
     unreached: Sequence[Lines] = ()
     without_effect: Sequence[Lines] = ()
+    edited: Sequence[str] = ()
+    not_compared: Sequence[Skipped] = ()
+    withheld: Sequence[str] = ()
+    block: Block | None = None
 
     @property
     def level(self) -> Level:
         """The highest level of any change, and at least a patch if any file differs."""
-        level = max((change.level for change in self.changes), default=Level.NONE)
-        has_changed_files = self.old.files != self.new.files
-        return max(level, Level.PATCH) if has_changed_files else level
+        return max([self.chart_level, *(change.level for change in self.changes)])
+
+    @property
+    def chart_changes(self) -> list[Change]:
+        """The changes that the chart causes: all but those that only `edited` environments show."""
+        edited = set(self.edited)
+        return [it for it in self.changes if not (it.cases and edited.issuperset(it.cases))]
+
+    @property
+    def chart_level(self) -> Level:
+        """The level that the chart's version must announce, which is NONE if no file differs."""
+        if self.old.files == self.new.files:
+            return Level.NONE
+        return max([Level.PATCH, *(change.level for change in self.chart_changes)])
+
+    @property
+    def is_blocked(self) -> bool:
+        """Whether a values folder's upgrade fails or deletes storage, without a major bump."""
+        return self.block is not None and not self.block.is_lifted
+
+    @property
+    def status(self) -> str:
+        """The result in a word or two: `blocked`, `not compared`, or the level."""
+        if self.is_blocked:
+            return BLOCKED
+        return NOT_COMPARED if self.not_compared and self.level is Level.NONE else str(self.level)
 
     @property
     def needed(self) -> Version | None:
@@ -93,12 +139,13 @@ class Verdict:
 
         A patch is enough for a minor change, because many charts release new values that way.
         """
-        return self._version_for(Level.PATCH if self.level is Level.MINOR else self.level)
+        level = self.chart_level
+        return self._version_for(Level.PATCH if level is Level.MINOR else level)
 
     @property
     def suggested(self) -> Version | None:
         """The new version that SemVer asks for, or None if the old version isn't SemVer."""
-        return self._version_for(self.level)
+        return self._version_for(self.chart_level)
 
     def _version_for(self, level: Level) -> Version | None:
         version = Version.read(self.old.version)
@@ -106,11 +153,11 @@ class Verdict:
 
     @property
     def is_bump_enough(self) -> bool:
-        """Whether nothing changed, or the new version is higher and at least `needed`.
+        """Whether no file changed, or the new version is higher and at least `needed`.
 
         Always true for a values folder, whose owner can't choose the published chart's numbers.
         """
-        if self.level is Level.NONE or self.new.download:
+        if self.chart_level is Level.NONE or self.new.download:
             return True
         old, new = Version.read(self.old.version), Version.read(self.new.version)
         if not (old and new and self.needed):
@@ -141,20 +188,20 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
                 f"{chart.path / 'charts'}: lacks {names}: run chartproof dependencies {path}"
             )
 
-    upgrades: list[Upgrade] = []
+    selection = selection or CaseSelection()
+    pairs, not_compared, masks = select_cases(old, new, selection)
+    environments = [pair for pair in pairs if pair.is_environment]
+    edited = [pair.new.name for pair in environments if pair.is_edited]
+
     skipped: list[Skipped] = []
     by_case: list[tuple[str, Sequence[Change]]] = []
-    selection = selection or CaseSelection()
-    cases = select_cases(old, new, selection)
-    outcomes = parallel_map(partial(_compare_case, old, new), cases)
-    for case, outcome in zip(cases, outcomes, strict=True):
-        if isinstance(outcome, Skipped):
-            skipped.append(outcome)
-            continue
-        upgrade, changes = outcome
-        by_case.append((case.name, changes))
-        if upgrade is not None:
-            upgrades.append(upgrade)
+    outcomes = parallel_map(partial(_compare_pair, old, new, masks), pairs)
+    for pair, outcome in zip(pairs, outcomes, strict=True):
+        if outcome.skipped:
+            (not_compared if pair.is_environment else skipped).append(outcome.skipped)
+        else:
+            by_case.append((pair.new.name, outcome.changes))
+    upgrades = [outcome.upgrade for outcome in outcomes if outcome.upgrade]
 
     chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, upgrades)]
 
@@ -162,10 +209,10 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     without_effect: list[Lines] = []
     # For a values folder, no other values matter than those of its own cases.
     if selection.is_whole and not new.download and _may_render_differently(old, new):
-        extra_cases = ExtraCases(old, new, [*filter(is_readable, cases)])
-        for extra in extra_cases.find():
-            upgrade, changes = _compare_extra_case(old, new, extra)
-            known = [change for _, earlier in by_case for change in earlier]
+        extra_cases = ExtraCases(old, new, [pair.old for pair in pairs if is_readable(pair.old)])
+        for extra in chain(_without_edits(environments), extra_cases.find()):
+            upgrade, changes = _compare_extra_case(old, new, masks, extra)
+            known = [it for name, earlier in by_case if name not in edited for it in earlier]
             if changes := _worth_showing(changes, extra, known):
                 by_case.append((extra.case.name, changes))
             if upgrade is not None:
@@ -185,12 +232,36 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         change for _, changes in by_case for change in changes if change.rule == IMAGE_CHANGES
     ]
     chart_changes = [change for change in chart_changes if not _repeats_image(change, images)]
-    merged = merge_cases([*by_case, ("", chart_changes)])
+
     secrets = collect_secrets(
-        release for upgrade in upgrades for release in (upgrade.old, upgrade.new)
+        [release for upgrade in upgrades for release in (upgrade.old, upgrade.new)],
+        masks,
+        [case.values for pair in environments for case in (pair.old, pair.new)],
     )
-    hidden = [without_secrets(change, secrets) for change in merged]
-    return Verdict(old, new, hidden, compared, skipped, unreached, without_effect)
+    by_case.append(("", chart_changes))
+    if masks:  # Merging redacts single lines, after which a masked text would no longer be found.
+        by_case = [(name, [without_secrets(it, secrets) for it in own]) for name, own in by_case]
+    merged = [without_secrets(change, secrets) for change in merge_cases(by_case)]
+    return Verdict(
+        old,
+        new,
+        merged,
+        compared,
+        skipped,
+        unreached,
+        without_effect,
+        edited=edited,
+        not_compared=not_compared,
+        withheld=[without_known(it.withheld, secrets) for it in outcomes if it.withheld],
+        block=find_block(old, new, merged, [pair.new.name for pair in environments]),
+    )
+
+
+def _without_edits(environments: Sequence[CasePair]) -> Iterator[ExtraCase]:
+    """Yield each edited environment with its old values, to show what the chart alone changes."""
+    for pair in environments:
+        if pair.is_edited:
+            yield ExtraCase(with_old_label(pair.old), is_realistic=True)
 
 
 def _worth_showing(changes: list[Change], extra: ExtraCase, known: list[Change]) -> list[Change]:
@@ -243,23 +314,19 @@ def _may_render_differently(old: Chart, new: Chart) -> bool:
 
 
 def _compare_extra_case(
-    old: Chart, new: Chart, extra: ExtraCase
+    old: Chart, new: Chart, masks: Sequence[Mask], extra: ExtraCase
 ) -> tuple[Upgrade | None, list[Change]]:
     """Compare an extra case, leaving out routine changes.
 
     If no real release is likely to have the case's values, also leave out failures, and rate the
     other changes as at most a patch.
     """
-    outcome = _compare_case(old, new, extra.case)
-    if isinstance(outcome, Skipped):
-        return None, []
-
-    upgrade, changes = outcome
-    changes = [change for change in changes if not change.is_routine]
+    outcome = _compare_case(old, new, masks, CasePair(extra.case, extra.case))
+    changes = [change for change in outcome.changes if not change.is_routine]
     if not extra.is_realistic:
         accepted = (change for change in changes if not change.is_refused)
         changes = [replace(change, level=min(change.level, Level.PATCH)) for change in accepted]
-    return upgrade, changes
+    return outcome.upgrade, changes
 
 
 def _compare_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
@@ -276,23 +343,46 @@ def _is_reported(change: Change, reported: set[str]) -> bool:
     return any(f"{change.field}.".startswith((f"{field}.", f"{field}[")) for field in reported)
 
 
-def _compare_case(
-    old: Chart, new: Chart, case: Case
-) -> tuple[Upgrade | None, list[Change]] | Skipped:
-    """Return a case's upgrade and its changes. The upgrade is None if the new chart fails."""
+def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair) -> _Outcome:
+    """Compare a case, and keep an environment's errors out of the report where that is needed.
+
+    A failed render has no objects in which to find the masked values, and its error can quote one.
+    """
+    outcome = _compare_case(old, new, masks, pair)
+    if outcome.upgrade or not pair.is_environment:
+        return outcome
+
+    name = pair.new.name
+    if outcome.skipped:
+        skipped = Skipped(name, f"the old chart rejects its earlier values. {_SEE_THE_LOG}")
+        return _Outcome(skipped=skipped, withheld=f"{name}: {outcome.skipped.reason}")
+
+    (failure,) = outcome.changes
+    error = "\n".join((f"{name}: {failure.message}", *failure.notes))
+    if failure.is_routine:
+        skipped = Skipped(name, f"even an upgrade that changes nothing fails. {_SEE_THE_LOG}")
+        return _Outcome(skipped=skipped, withheld=error)
+    if not masks:
+        return outcome
+
+    message = f"the chart refuses the upgrade, and may quote a masked value. {_SEE_THE_LOG}"
+    return _Outcome(changes=[replace(failure, message=message, notes=())], withheld=error)
+
+
+def _compare_case(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair) -> _Outcome:
     try:
-        installed = simulate_install(old, case)
+        installed = simulate_install(old, pair.old)
     except ChartproofError as error:
-        return Skipped(case.name, format_error(error, old))
+        return _Outcome(skipped=Skipped(pair.new.name, format_error(error, old)))
     try:
-        upgrade = simulate_upgrade(installed, new, case)
+        upgrade = simulate_upgrade(installed, new, pair.new)
     except ChartproofError as error:
-        failure = render_failure(error, installed, new)
-        return None, [without_secrets(failure, collect_secrets([installed]))]
+        failure = render_failure(error, installed, new, pair.new.values)
+        return _Outcome(changes=[without_secrets(failure, collect_secrets([installed], masks))])
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
     changes += _routine_changes(upgrade)
-    return upgrade, [change for change in changes if not is_refreshed(change, upgrade)]
+    return _Outcome(upgrade, [change for change in changes if not is_refreshed(change, upgrade)])
 
 
 def _routine_changes(upgrade: Upgrade) -> Iterator[Change]:

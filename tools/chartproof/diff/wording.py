@@ -6,7 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
+from chartproof.diff.blocking import Block
 from chartproof.diff.change import Change, Level, differences_of, is_digest
 from chartproof.diff.failures import REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
@@ -27,10 +29,16 @@ def one_line(text: str) -> str:
 
 
 def format_charts(verdict: Verdict) -> str:
-    """Name both charts: `shop 1.0.0 -> 1.1.0`."""
+    """Name both charts, as in `web 1.0.0 -> 1.1.0`, after the name of a values folder."""
     old, new = verdict.old, verdict.new
+    folder = f"{format_folder(new)}: " if new.download else ""
     name = "" if old.name == new.name else f"{new.name} "
-    return f"{old.name} {old.version} -> {name}{new.version}"
+    return f"{folder}{old.name} {old.version} -> {name}{new.version}"
+
+
+def format_folder(chart: Chart) -> str:
+    """Name a chart's folder. An absolute path is cut short, because it may be a temporary copy."""
+    return chart.path.name if chart.path.is_absolute() else str(chart.path)
 
 
 def _format_abridged(items: Sequence[object]) -> str:
@@ -52,14 +60,16 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
             summary = "templates change, but no case shows how"
         if verdict.unreached:
             summary = "templates change in lines that no case reached"
-    yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
+    yield f"verdict: {verdict.status}" + (f" ({summary})" if summary else "")
 
+    for environment in verdict.not_compared:
+        yield f"not compared: {environment.case}, because {environment.reason}"
     if verdict.unreached:
         yield f"not compared, because no case reached them: {_format_abridged(verdict.unreached)}"
     if verdict.without_effect:
         yield f"other values may show a difference in: {_format_abridged(verdict.without_effect)}"
 
-    if not verdict.cases:
+    if not (verdict.cases or verdict.not_compared):
         yield "no release was compared: the old chart rejects every case; pass --values"
     if refused := [change for change in verdict.changes if change.is_refused]:
         cases = dict.fromkeys(case for change in refused for case in change.cases)
@@ -67,26 +77,38 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     if any(change.rule == REUSE_VALUES for change in verdict.changes):
         yield "the upgrade fails with --reuse-values"
 
-    yield f"version {_judge_version(verdict)}"
+    if verdict.block:
+        yield from _explain_block(verdict.block, f"{format_folder(verdict.new)}/Chart.yaml")
+    if not verdict.new.download:  # A team can't choose the published chart's version.
+        yield f"version {_judge_version(verdict)}"
+
+
+def _explain_block(block: Block, file: str) -> Iterator[str]:
+    for change in block.changes:
+        if not change.is_refused:
+            yield f"storage is deleted in {', '.join(change.cases)}: {change.subject}"
+
+    if block.is_lifted:
+        yield f"not blocked, because the version in {file} has a major bump"
+    else:
+        yield (
+            f"blocked: if you mean this change, set the version in {file} to {block.needed}."
+            " Helm will still do what this report says, so prepare the release before you deploy"
+        )
 
 
 def _judge_version(verdict: Verdict) -> str:
     old, new = verdict.old.version, verdict.new.version
     needed, suggested = verdict.needed, verdict.suggested
-    if verdict.new.download and verdict.level is Level.NONE:
-        return f"{new}: nothing changes in the chart. For changed values, run `chartproof test`"
-    if verdict.new.download:
-        return f"{new}: chosen by the chart's publisher, so the bump is not checked"
-
-    if verdict.level is Level.NONE:
-        scope = " in the chart" if verdict.changes else ""
+    if verdict.chart_level is Level.NONE:
+        scope = " in the chart" if verdict.changes or verdict.not_compared else ""
         return f"{new}: nothing changes{scope}"
     if needed is None or suggested is None:
         return f"{old}: not SemVer, so the bump cannot be checked"
 
     is_announced = needed.numbers == _numbers(old)  # `old` is a pre-release of `needed`
     need = f"a version above {old}" if is_announced else f"{needed} or newer"
-    is_broken = any(change.is_refused and not change.is_routine for change in verdict.changes)
+    is_broken = any(change.is_refused and not change.is_routine for change in verdict.chart_changes)
     if is_broken and not verdict.is_bump_enough:
         return f"{new} is too low: unless you fix the failure, the changes need {need}"
 

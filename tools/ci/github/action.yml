@@ -16,7 +16,9 @@ inputs:
     description: Compare every case with its snapshots
     default: "true"
   diff:
-    description: Put the upgrade of each changed chart in the job summary
+    description: >-
+      Put the upgrade of each changed chart in the job summary.
+      For a values folder, fail if the upgrade would be refused or would delete storage
     default: "true"
   comment:
     description: Also post it on the pull request, which needs the permission pull-requests write

@@ -22,6 +22,7 @@ check dependencies
 if [[ $DIFF == true && $CHANGED_SINCE ]]; then
   check diff --output markdown >"$RUNNER_TEMP/chartproof-diff.md"
   cat "$RUNNER_TEMP/chartproof-diff.md" >>"$GITHUB_STEP_SUMMARY"
+  [[ ${failed[*]} != *diff ]] || echo "The report of chartproof diff is in the job summary."
 fi
 
 if ((${#failed[@]} > 0)); then

@@ -7,7 +7,7 @@ from typing import Any
 
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.paths import name_of, parse_pointer
+from chartproof.paths import leaves, name_of, parse_pointer
 
 MASKED = "<masked>"
 """The placeholder for a masked value."""
@@ -36,6 +36,22 @@ def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
                 body = _mask_at(body, parse_pointer(pointer))
     assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
     return body
+
+
+def masked_values(manifest: Manifest, masks: Sequence[Mask]) -> Iterator[Any]:
+    """Yield the strings, numbers and other leaves that masks hide in an object."""
+    for mask in masks:
+        if covers(mask, manifest):
+            for pointer in mask.paths:
+                yield from _leaves_at(manifest.body, parse_pointer(pointer))
+
+
+def _leaves_at(body: Any, tokens: tuple[str, ...]) -> Iterator[Any]:
+    if not tokens:
+        yield from (value for _, value in leaves(body))
+        return
+    for step in _matching_steps(body, tokens[0]):
+        yield from _leaves_at(body[step], tokens[1:])
 
 
 def matching_paths(manifest: Manifest, masks: Sequence[Mask]) -> Iterator[tuple[Mask, str]]:

@@ -1,0 +1,486 @@
+"""`diff` takes an environment from its old values to its new values, and blocks a values folder."""
+
+import json
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from chartproof.chart.helm.archive import pack_files
+from tests.support.certificates import Authority
+from tests.support.clones import commit
+from tests.support.command_line import Ended, Run
+from tests.support.files import write
+from tests.support.servers import registry
+from tests.support.tools import HELM4
+from tests.support.web_server import Site, index, serving
+
+HERE = Path()
+FORMATS = ("text", "markdown", "json")
+TEMPLATE = """\
+{{- if contains "bad" .Values.dsn }}{{ fail (print "invalid dsn " .Values.dsn) }}{{ end }}
+{{- if contains "bad" .Values.password }}{{ fail (print "weak: " .Values.password) }}{{ end }}
+{{- if and .Values.once .Release.IsUpgrade }}{{ fail "cannot upgrade" }}{{ end }}
+{{- if .Values.database }}
+apiVersion: apps/v1
+kind: {{ .Values.kind }}
+metadata: {name: {{ .Values.database }}}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}, annotations: {cluster: {{ .Capabilities.KubeVersion }}}}
+    spec:
+      containers:
+        - name: db
+          image: db:1
+          env: [{name: DSN, value: {{ quote .Values.dsn }}}]
+  {{- if eq .Values.kind "StatefulSet" }}
+  persistentVolumeClaimRetentionPolicy: {whenScaled: {{ .Values.whenScaled }}}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: {{ .Values.size }}}}}
+  {{- end }}
+{{- end }}
+{{- if .Values.uploads }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: uploads, annotations: {helm.sh/resource-policy: {{ .Values.policy }}}}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: {{ .Values.uploads }}}}}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: web}
+stringData: {password: {{ quote .Values.password }}}
+"""
+DEFAULTS = {
+    "database": "db",
+    "kind": "StatefulSet",
+    "replicas": 2,
+    "whenScaled": "Retain",
+    "size": "8Gi",
+    "uploads": "8Gi",
+    "policy": "delete",
+    "dsn": "none",
+    "password": "none",
+    "once": False,
+}
+MASK = "masks: [{object: '*/db', paths: [/spec/template/spec/containers/db/env/DSN/value]}]"
+
+
+def chart_files(version: str = "1.0.0") -> dict[str, str]:
+    return {
+        "Chart.yaml": f"apiVersion: v2\nname: web\nversion: {version}\n",
+        "values.yaml": json.dumps(DEFAULTS),
+        "templates/web.yaml": TEMPLATE,
+    }
+
+
+def archive(version: str = "1.0.0") -> bytes:
+    return pack_files((f"web/{name}", text.encode()) for name, text in chart_files(version).items())
+
+
+def depend_on(version: str, repository: str = "https://charts.invalid") -> None:
+    """Make `shop` a values folder whose chart has already been downloaded."""
+    chart_yaml = (
+        "apiVersion: v2\nname: shop\nversion: 0.1.0\ntype: library\n"
+        f"dependencies: [{{name: web, version: {version}, repository: '{repository}'}}]\n"
+    )
+    write(Path("shop"), {"Chart.yaml": chart_yaml})
+    Path("shop/charts").mkdir(exist_ok=True)
+    for earlier in Path("shop/charts").iterdir():
+        earlier.unlink()
+    Path(f"shop/charts/web-{version}.tgz").write_bytes(archive(version))
+
+
+def set_prod(folder: str = "shop", **values: Any) -> None:
+    write(Path(folder), {"values-prod.yaml": json.dumps(values)})
+
+
+def configure(settings: str) -> None:
+    write(Path("shop"), {"chartproof.yaml": f"chart: web\n{settings}"})
+
+
+def replace_in(file: str, old: str, new: str) -> None:
+    Path(file).write_text(Path(file).read_text().replace(old, new))
+
+
+@pytest.fixture(autouse=True)
+def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Work beside the values folder `shop`. Its archive gets committed, to save a download."""
+    (tmp_path / "team").mkdir()
+    monkeypatch.chdir(tmp_path / "team")
+    depend_on("1.0.0")
+    configure("")
+    set_prod()
+    write(Path("shop"), {"values-dev.yaml": ""})
+
+
+@pytest.fixture
+def diff(chartproof: Run) -> Run:
+    """Provide the command that checks a pull request."""
+    return lambda *words: chartproof("diff", "--changed-since=HEAD", *words)
+
+
+def in_every_format(diff: Run) -> list[Ended]:
+    return [diff(f"--output={name}") for name in FORMATS]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "reason"),
+    [
+        ({}, {"size": "20Gi"}, "the upgrade fails in prod"),
+        ({}, {"uploads": "1Gi"}, "a claim cannot shrink"),
+        ({}, {"dsn": "bad"}, "the chart rejects the new values"),
+        ({}, {"uploads": ""}, "storage is deleted in prod: PersistentVolumeClaim/uploads"),
+        ({}, {"database": ""}, "storage is deleted in prod: StatefulSet/db"),
+        ({}, {"database": "store"}, "is renamed StatefulSet/store"),
+        ({}, {"kind": "Deployment"}, "becomes Deployment/db"),
+        ({"whenScaled": "Delete"}, {"whenScaled": "Delete", "replicas": 1}, "whenScaled: Delete"),
+    ],
+)
+def test_refused_upgrade_or_deleted_storage_blocks_a_values_folder(
+    diff: Run, before: dict[str, Any], after: dict[str, Any], reason: str
+) -> None:
+    set_prod(**before)
+    commit(HERE)
+    set_prod(**after)
+
+    code, out, _ = diff()
+
+    assert code == 1
+    assert reason in out
+    assert out.endswith("blocked: shop\n1 chart: 1 blocked\n")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "report"),
+    [
+        ({}, {"dsn": "other"}, "StatefulSet/db: its 2 pods are replaced one at a time"),
+        ({}, {"replicas": 1}, "spec.replicas: 2 -> 1"),
+        ({}, {"uploads": "20Gi"}, "the claim grows"),
+        ({"policy": "keep"}, {"uploads": ""}, "stays in the cluster"),
+        ({"kind": "Deployment"}, {"database": ""}, "Deployment/db: is deleted"),
+    ],
+)
+def test_ordinary_edit_passes_and_is_reported(
+    diff: Run, before: dict[str, Any], after: dict[str, Any], report: str
+) -> None:
+    set_prod(**before)
+    commit(HERE)
+    set_prod(**after)
+
+    code, out, _ = diff("--strict")
+
+    assert code == 0
+    assert out.startswith("shop: web 1.0.0 -> 1.0.0, 2 cases: dev, prod\n")
+    assert report in out
+
+
+def test_summary_of_an_edit_shows_the_restarts_unfolded(diff: Run) -> None:
+    commit(HERE)
+    set_prod(dsn="other")
+
+    unfolded, _, _ = diff("--output=markdown").out.partition("<details>")
+
+    assert "`StatefulSet/db` | its 2 pods are replaced" in unfolded
+
+
+def test_block_shows_in_every_format_and_for_one_pair(diff: Run, chartproof: Run) -> None:
+    commit(HERE)
+    write(Path("shop"), {"values.yaml": "size: 20Gi"})
+
+    text, markdown, as_json = in_every_format(diff)
+
+    assert text.code == markdown.code == as_json.code == 1
+    assert "the upgrade fails in dev, prod" in text.out
+    assert "### shop: web 1.0.0 → 1.0.0: blocked" in markdown.out
+    assert json.loads(as_json.out)["compared"][0]["isBlocked"]
+    assert chartproof("diff", "git:HEAD", "shop").code == 1
+
+
+def test_folder_without_environments_is_blocked_by_its_values_yaml(diff: Run) -> None:
+    Path("shop/values-dev.yaml").unlink()
+    Path("shop/values-prod.yaml").replace("shop/values.yaml")
+    commit(HERE)
+    write(Path("shop"), {"values.yaml": "size: 20Gi"})
+
+    assert diff().code == 1
+
+
+def test_only_a_major_bump_lifts_the_block_and_only_once(diff: Run) -> None:
+    commit(HERE)
+    set_prod(size="20Gi")
+    replace_in("shop/Chart.yaml", "0.1.0", "0.1.1")
+    assert "set the version in shop/Chart.yaml to 0.2.0" in diff().out
+
+    replace_in("shop/Chart.yaml", "0.1.1", "0.2.0")
+    code, out, _ = diff()
+    assert code == 0
+    assert "the upgrade fails in prod\nnot blocked, because" in out
+
+    commit(HERE)
+    set_prod(size="30Gi")
+    assert "set the version in shop/Chart.yaml to 0.3.0" in diff().out
+
+
+def test_given_values_go_to_both_sides(diff: Run) -> None:
+    commit(HERE)
+    set_prod(size="20Gi")
+
+    assert diff("--set=size=30Gi").out == "1 chart: 1 unchanged\n"
+
+
+def test_new_cluster_version_applies_to_both_sides(diff: Run) -> None:
+    configure("defaults: {kubeVersion: '1.30'}")
+    commit(HERE)
+    configure("defaults: {kubeVersion: '1.33'}")
+
+    assert diff().out == "1 chart: 1 unchanged\n"
+
+
+@pytest.mark.parametrize("ignored", ["", "/values-*.yaml"])
+def test_ordinary_chart_gets_the_report_and_no_new_failure(diff: Run, ignored: str) -> None:
+    write(Path("web"), {**chart_files(), ".helmignore": ignored, "ci/big-values.yaml": "size: 1Gi"})
+    set_prod("web")
+    commit(HERE)
+    set_prod("web", size="20Gi")
+    if not ignored:  # The environment is in the package, which needs a patch bump.
+        write(Path("web"), {**chart_files("1.0.1"), "ci/big-values.yaml": "size: 2Gi"})
+
+    code, out, _ = diff("--strict")
+
+    assert code == 0
+    assert "the upgrade fails in prod\n" in out
+    assert "blocked" not in out
+
+
+def test_edited_environment_does_not_hide_a_breaking_template_change(diff: Run) -> None:
+    write(Path("web"), chart_files())
+    replace_in("web/values.yaml", '"database": "db"', '"database": ""')
+    set_prod("web", database="db")
+    commit(HERE)
+    set_prod("web", database="db", replicas=3)
+    replace_in("web/templates/web.yaml", "app: db", "app: store")
+    replace_in("web/Chart.yaml", "1.0.0", "1.0.1")
+
+    assert "version 1.0.1 is too low" in diff("--strict").out
+
+
+def test_environment_that_an_archive_lacks_is_still_compared(chartproof: Run) -> None:
+    write(Path("web"), chart_files("1.0.1"))
+    set_prod("web")
+
+    out = chartproof("diff", "shop/charts/web-1.0.0.tgz", "web").out
+
+    assert "2 cases: defaults, prod" in out
+
+
+def test_renamed_environment_is_not_compared_in_every_format(diff: Run) -> None:
+    commit(HERE)
+    Path("shop/values-prod.yaml").unlink()
+    write(Path("shop"), {"values-live.yaml": "size: 1Gi"})
+
+    text, markdown, as_json = in_every_format(diff)
+
+    assert text.code == markdown.code == as_json.code == 0
+    for report in (text.out, markdown.out):
+        assert "not compared: live, because it has no earlier values" in report
+        assert "1 chart: 1 not compared" in report
+    (compared,) = json.loads(as_json.out)["compared"]
+    assert [entry["case"] for entry in compared["notCompared"]] == ["prod", "live"]
+
+
+@pytest.mark.parametrize("setting", ["release", "namespace"])
+def test_environment_that_becomes_a_new_install_is_not_compared(diff: Run, setting: str) -> None:
+    commit(HERE)
+    configure(f"cases: {{prod: {{{setting}: other}}}}")
+    set_prod(size="1Gi")
+
+    code, out, _ = diff()
+
+    assert code == 0
+    assert "not compared: prod, because its release or namespace changed" in out
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "error"),
+    [
+        ({"dsn": "bad"}, {}, "invalid dsn bad"),
+        ({"once": True}, {"once": True, "size": "1Gi"}, "cannot upgrade"),
+    ],
+)
+def test_environment_that_failed_before_is_not_compared_and_its_error_is_logged(
+    diff: Run, before: dict[str, Any], after: dict[str, Any], error: str
+) -> None:
+    set_prod(**before)
+    commit(HERE)
+    set_prod(**after)
+
+    code, out, err = diff()
+
+    assert code == 0
+    assert out.endswith("1 chart: 1 not compared\n")
+    assert error in err
+    assert error not in out
+
+
+@pytest.mark.parametrize(
+    ("before", "after"), [(MASK, MASK), ("", MASK), (MASK, "")], ids=["kept", "added", "removed"]
+)
+@pytest.mark.parametrize("dsn", ["marker", "https://marker@example.com", "token: a\nmarker"])
+def test_masked_value_shows_as_changed_but_in_no_format(
+    diff: Run, before: str, after: str, dsn: str
+) -> None:
+    configure(before)
+    set_prod(dsn=f"{dsn}-old", password="marker-one")
+    commit(HERE)
+    configure(after)
+    set_prod(dsn=f"{dsn}-new", password="marker-two")
+
+    for _, out, err in in_every_format(diff):
+        assert "marker" not in out + err
+        assert "(hidden, changed)" in out
+        assert "pods are replaced" in out
+
+
+@pytest.mark.parametrize(("before", "after"), [("", MASK), (MASK, "")], ids=["added", "removed"])
+def test_refusal_of_a_masked_value_is_only_in_the_log(diff: Run, before: str, after: str) -> None:
+    configure(before)
+    commit(HERE)
+    configure(after)
+    set_prod(dsn="bad-marker")
+
+    for code, out, err in in_every_format(diff):
+        assert code == 1
+        assert "marker" not in out
+        assert "invalid dsn bad-marker" in err
+
+
+def test_error_reaches_the_log_from_a_child_process(diff: Run) -> None:
+    configure(MASK)
+    write(Path("web"), chart_files())
+    commit(HERE)
+    set_prod(dsn="bad-marker")
+    write(Path("web"), chart_files("1.0.1"))
+
+    code, out, err = diff()
+
+    assert (code, out.splitlines()[-1]) == (1, "2 charts: 1 blocked, 1 patch")
+    assert err.startswith("shop: prod: the chart rejects the new values")
+
+
+def test_refused_password_is_hidden_in_the_error(diff: Run) -> None:
+    commit(HERE)
+    set_prod(password="bad-marker")
+
+    for code, out, err in in_every_format(diff):
+        assert code == 1
+        assert "marker" not in out + err
+        assert "weak: (hidden)" in out
+
+
+@pytest.mark.parametrize("file", ["chartproof.yaml", "values.yaml"])
+def test_repair_of_a_broken_commit_is_not_compared_unless_strict(
+    diff: Run, chartproof: Run, file: str
+) -> None:
+    write(Path("shop"), {file: "dsn: marker: ["})
+    commit(HERE)
+    configure("")
+    write(Path("shop"), {"values.yaml": ""})
+
+    text, markdown, as_json = in_every_format(diff)
+
+    assert text.code == markdown.code == as_json.code == 0
+    for report in (text.out, markdown.out):
+        assert "not compared: shop, because the old version can't be loaded" in report
+        assert "1 chart: 1 not compared" in report
+        assert "marker" not in report
+    assert f"shop/{file}:1" in json.loads(as_json.out)["notCompared"][0]["reason"]
+    assert diff("--strict").code == chartproof("diff", "git:HEAD", "shop").code == 2
+
+
+def test_broken_settings_on_both_sides_still_fail(diff: Run) -> None:
+    configure("cases: [")
+    commit(HERE)
+    configure("cases: {qa: {namespace: qa}}")
+
+    assert diff().code == 2
+
+
+@pytest.fixture
+def site() -> Iterator[Site]:
+    with serving() as site:
+        yield site
+
+
+def upgrade_and_shrink(repository: str) -> None:
+    """Commit version 1.0.0 without its archive. Then take 1.0.1, with a smaller volume."""
+    write(HERE, {".gitignore": "charts/"})
+    depend_on("1.0.0", repository)
+    commit(HERE)
+    depend_on("1.0.1", repository)
+    set_prod(uploads="1Gi")
+
+
+@pytest.mark.parametrize(
+    ("listed", "index_status", "archive_status", "code"),
+    [
+        ("1.0.0", None, 503, 2),
+        ("1.0.0", 503, 503, 2),
+        ("1.0.0", 404, 404, 2),
+        ("1.0.0", None, 404, 0),
+        ("1.0.1", None, 404, 0),
+    ],
+)
+def test_only_a_version_that_is_gone_from_a_repository_is_excused(
+    diff: Run, site: Site, listed: str, index_status: int | None, archive_status: int, code: int
+) -> None:
+    site.pages["/index.yaml"] = index_status or index({listed: "web.tgz"}, "web")
+    site.pages["/web.tgz"] = archive_status
+    upgrade_and_shrink(site.url)
+
+    ended = diff()
+
+    assert ended.code == code
+    assert ended.out.endswith("1 chart: 1 not compared\n")
+
+
+def test_outage_is_not_excused_by_an_index_from_before_the_version(diff: Run, site: Site) -> None:
+    site.pages["/index.yaml"] = index({"0.9.0": "web.tgz"}, "web")
+    upgrade_and_shrink(site.url)
+    assert diff().code == 0
+
+    site.pages["/index.yaml"] = 503
+
+    assert diff().code == 2
+
+
+@pytest.mark.needs("registry", "helm4")
+def test_only_a_version_that_is_gone_from_a_registry_is_excused(
+    diff: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    authority = Authority(tmp_path)
+    monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca))
+    certificate = authority.issue("localhost", "127.0.0.1")
+
+    with serving(certificate) as site:
+        site.pages["/v2/web/manifests/1.0.0"] = 503
+        upgrade_and_shrink(site.url.replace("https", "oci"))
+        code, _, err = diff()
+    assert code == 2
+    assert "503" in err
+
+    set_prod()
+    with registry(tmp_path / "registry", certificate=certificate) as host:
+        upgrade_and_shrink(f"oci://{host}")
+        assert diff().code == 0
+
+        old = tmp_path / "web-1.0.0.tgz"
+        old.write_bytes(archive())
+        subprocess.run([HELM4.path(), "push", old, f"oci://{host}"], check=True)
+        assert diff().code == 1
