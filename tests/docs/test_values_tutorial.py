@@ -81,6 +81,8 @@ def test_reader_gets_from_an_empty_folder_to_deploying_what_was_tested(
     assert check_page(section(page, "Change a value"), project) == [0, 0, 0, 1, 0, 0, 0]
     assert "50000" in git(project, "show", "--", "tests")
 
+    assert check_page(section(page, "Check the upgrade"), project) == [0, 0, 0, 1, 0, 0, 0, 0]
+
     assert not any(check_page(section(page, "Upgrade the chart"), project))
     check_deployment(section(page, "Deploy what you tested"), project)
 
