@@ -289,10 +289,22 @@ def test_renamed_environment_is_not_compared_in_every_format(diff: Run) -> None:
 
     assert text.code == markdown.code == as_json.code == 0
     for report in (text.out, markdown.out):
-        assert "not compared: live, because it has no earlier values" in report
+        assert "not compared: live, because it is new" in report
         assert "1 chart: 1 not compared" in report
     (compared,) = json.loads(as_json.out)["compared"]
     assert [entry["case"] for entry in compared["notCompared"]] == ["prod", "live"]
+
+
+def test_chart_bump_without_any_comparable_environment_gets_no_level(diff: Run) -> None:
+    write(Path("shop"), {"values.yaml": "dsn: bad"})
+    commit(HERE)
+    write(Path("shop"), {"values.yaml": ""})
+    depend_on("1.0.1")
+
+    out = diff().out
+
+    assert "verdict: not compared\n" in out
+    assert out.endswith("1 chart: 1 not compared\n")
 
 
 @pytest.mark.parametrize("setting", ["release", "namespace"])

@@ -119,7 +119,7 @@ def _why_not_an_upgrade(old: Case | None, new: Case | None) -> str | None:
     if new is None:
         return "it is no longer an environment"
     if old is None or old.expected_failure is not None:
-        return "it has no earlier values that chartproof can read"
+        return "it is new, or its earlier values don't load"
     if (old.options.release, old.options.namespace) != (new.options.release, new.options.namespace):
         return "its release or namespace changed, so Helm would make a new install"
     return None

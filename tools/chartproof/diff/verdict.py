@@ -131,7 +131,8 @@ class Verdict:
         """The result in a word or two: `blocked`, `not compared`, or the level."""
         if self.is_blocked:
             return BLOCKED
-        return NOT_COMPARED if self.not_compared and self.level is Level.NONE else str(self.level)
+        has_result = self.cases and self.level > Level.NONE
+        return NOT_COMPARED if self.not_compared and not has_result else str(self.level)
 
     @property
     def needed(self) -> Version | None:

@@ -52,7 +52,7 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     counts = Counter(change.level for change in entries(verdict))
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
-    if not summary and verdict.level is Level.PATCH:
+    if not summary and verdict.status == str(Level.PATCH):
         summary = "files change, but the same values render the same release in the cases tried"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
@@ -92,8 +92,9 @@ def _explain_block(block: Block, file: str) -> Iterator[str]:
         yield f"not blocked, because the version in {file} has a major bump"
     else:
         yield (
-            f"blocked: if you mean this change, set the version in {file} to {block.needed}."
-            " Helm will still do what this report says, so prepare the release before you deploy"
+            f"blocked: correct the change. If you mean it, set the version in {file} to"
+            f" {block.needed}, and prepare the release by hand, because Helm will still do what"
+            " this report says"
         )
 
 
