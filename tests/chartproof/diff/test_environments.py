@@ -21,7 +21,9 @@ HERE = Path()
 FORMATS = ("text", "markdown", "json")
 TEMPLATE = """\
 {{- if contains "bad" .Values.dsn }}{{ fail (print "invalid dsn " .Values.dsn) }}{{ end }}
-{{- if contains "bad" .Values.password }}{{ fail (print "weak: " .Values.password) }}{{ end }}
+{{- if contains "bad" .Values.password }}
+  {{- fail (printf "weak: %q" .Values.password) }}
+{{- end }}
 {{- if and .Values.once .Release.IsUpgrade }}{{ fail "cannot upgrade" }}{{ end }}
 {{- if .Values.database }}
 apiVersion: apps/v1
@@ -386,14 +388,46 @@ def test_error_reaches_the_log_from_a_child_process(diff: Run) -> None:
     assert err.startswith("shop: prod: the chart rejects the new values")
 
 
-def test_refused_password_is_hidden_in_the_error(diff: Run) -> None:
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [
+        ({"password": "bad-marker"}, 'weak: "(hidden)"'),
+        ({"password": 'bad"marker'}, 'weak: "(hidden)"'),
+        ({"dsn": "bad-marker"}, "invalid dsn (hidden)"),
+    ],
+)
+def test_refused_value_is_hidden_in_the_error_because_it_may_be_secret(
+    diff: Run, values: dict[str, str], error: str
+) -> None:
     commit(HERE)
-    set_prod(password="bad-marker")
+    set_prod(**values)
 
-    for code, out, err in in_every_format(diff):
-        assert code == 1
-        assert "marker" not in out + err
-        assert "weak: (hidden)" in out
+    code, out, err = diff()
+
+    assert code == 1
+    assert "marker" not in out + err
+    assert error in out
+
+
+def test_masked_value_is_hidden_in_a_hook_that_only_upgrades_render(diff: Run) -> None:
+    hook = """
+{{- if .Release.IsUpgrade }}
+apiVersion: example.com/v1
+kind: Migration
+metadata: {name: db, annotations: {helm.sh/hook: pre-upgrade}}
+spec: {target: {{ .Values.target }}, pin: {{ .Values.pin }}}
+{{- end }}
+"""
+    settings = "masks: [{object: Migration/db, paths: [/spec]}]"
+    write(Path("web"), {**chart_files(), "templates/hook.yaml": hook, "chartproof.yaml": settings})
+    set_prod("web", target="marker-old", pin=1234)
+    commit(HERE)
+    set_prod("web", target="marker-new", pin=1235)
+
+    out = diff().out
+
+    assert 'spec.target: "(hidden)" -> "(hidden, changed)"' in out
+    assert 'spec.pin: "(hidden)" -> "(hidden, changed)"' in out
 
 
 @pytest.mark.parametrize("file", ["chartproof.yaml", "values.yaml"])

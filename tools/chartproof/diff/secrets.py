@@ -3,6 +3,7 @@
 This only changes a report's text and never a change's level, so hiding too much is harmless.
 """
 
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -69,12 +70,25 @@ def collect_secrets(
     passwords = (password for values in environments for password in _passwords_in(values))
     declared = {str(value).strip() for value in (*masked, *passwords) if value}
 
-    texts = declared | {secret for secret in rendered if not _PLAIN_WORDS.fullmatch(secret)}
-    in_text = [text for text in texts if len(text) >= _MIN_LENGTH_IN_TEXT]
-    return Secrets(
-        whole=(rendered | declared) - {"", "true", "false"},
-        in_text=sorted(in_text, key=lambda text: (-len(text), text)),
-    )
+    unusual = {secret for secret in rendered if not _PLAIN_WORDS.fullmatch(secret)}
+    whole = (rendered | declared) - {"", "true", "false", "True"}
+    return Secrets(whole, _longest_first(unusual | declared))
+
+
+def added_strings(old: Mapping[str, Any], new: Mapping[str, Any]) -> Secrets:
+    """Collect the strings that an edit adds to values, as they are and as an error may quote them.
+
+    If the chart refuses the edit, no render shows which of these strings were meant for a Secret.
+    """
+    added = {value for _, value in leaves(new) if isinstance(value, str)}
+    added -= {value for _, value in leaves(old) if isinstance(value, str)}
+    escaped = {json.dumps(text, ensure_ascii=False)[1:-1] for text in added}
+    return Secrets(set(), _longest_first(added | escaped))
+
+
+def _longest_first(secrets: set[str]) -> list[str]:
+    long_enough = (secret for secret in secrets if len(secret) >= _MIN_LENGTH_IN_TEXT)
+    return sorted(long_enough, key=lambda secret: (-len(secret), secret))
 
 
 def without_secrets(change: Change, secrets: Secrets) -> Change:
@@ -134,7 +148,7 @@ def _hide(body: Any, secrets: Secrets, is_secret: bool) -> Any:
     if isinstance(body, list):
         return [_hide(item, secrets, is_secret) for item in body]
 
-    if isinstance(body, int | float) and str(body) in secrets.in_text:
+    if isinstance(body, int | float) and str(body) in secrets.whole:
         return HIDDEN
     if not isinstance(body, str) or body in ("", HIDDEN, HIDDEN_CHANGED):
         return body

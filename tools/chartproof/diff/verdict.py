@@ -32,7 +32,7 @@ from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
 from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
 from chartproof.diff.schema import schema_changes
-from chartproof.diff.secrets import collect_secrets, without_known, without_secrets
+from chartproof.diff.secrets import added_strings, collect_secrets, without_known, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import value_changes
 from chartproof.errors import ChartproofError, InputError
@@ -235,7 +235,7 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     chart_changes = [change for change in chart_changes if not _repeats_image(change, images)]
 
     secrets = collect_secrets(
-        [release for upgrade in upgrades for release in (upgrade.old, upgrade.new)],
+        [release for it in upgrades for release in (it.old, it.baseline, it.new)],
         masks,
         [case.values for pair in environments for case in (pair.old, pair.new)],
     )
@@ -364,7 +364,8 @@ def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair)
         skipped = Skipped(name, f"even an upgrade that changes nothing fails. {_SEE_THE_LOG}")
         return _Outcome(skipped=skipped, withheld=error)
     if not masks:
-        return outcome
+        added = added_strings(pair.old.values, pair.new.values)
+        return _Outcome(changes=[without_secrets(failure, added)])
 
     message = f"the chart refuses the upgrade, and may quote a masked value. {_SEE_THE_LOG}"
     return _Outcome(changes=[replace(failure, message=message, notes=())], withheld=error)
