@@ -261,7 +261,10 @@ def test_ordinary_chart_gets_the_report_and_no_new_failure(diff: Run, ignored: s
     assert "blocked" not in out
 
 
-def test_edited_environment_does_not_hide_a_breaking_template_change(diff: Run) -> None:
+@pytest.mark.parametrize("selection", [[], ["--case=prod"]])
+def test_edited_environment_does_not_hide_a_breaking_template_change(
+    diff: Run, selection: list[str]
+) -> None:
     write(Path("web"), chart_files())
     replace_in("web/values.yaml", '"database": "db"', '"database": ""')
     set_prod("web", database="db")
@@ -270,7 +273,7 @@ def test_edited_environment_does_not_hide_a_breaking_template_change(diff: Run) 
     replace_in("web/templates/web.yaml", "app: db", "app: store")
     replace_in("web/Chart.yaml", "1.0.0", "1.0.1")
 
-    assert "version 1.0.1 is too low" in diff("--strict").out
+    assert "version 1.0.1 is too low" in diff("--strict", *selection).out
 
 
 def test_environment_that_an_archive_lacks_is_still_compared(chartproof: Run) -> None:

@@ -209,24 +209,18 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     unreached: list[Lines] = []
     without_effect: list[Lines] = []
     # For a values folder, no other values matter than those of its own cases.
-    if selection.is_whole and not new.download and _may_render_differently(old, new):
+    if not new.download and _may_render_differently(old, new):
         extra_cases = ExtraCases(old, new, [pair.old for pair in pairs if is_readable(pair.old)])
-        for extra in chain(_without_edits(environments), extra_cases.find()):
+        found = extra_cases.find() if selection.is_whole else ()
+        for extra in chain(_without_edits(environments), found):
             upgrade, changes = _compare_extra_case(old, new, masks, extra)
             known = [it for name, earlier in by_case if name not in edited for it in earlier]
             if changes := _worth_showing(changes, extra, known):
                 by_case.append((extra.case.name, changes))
             if upgrade is not None:
                 upgrades.append(upgrade)
-        unreached = extra_cases.unreached()
-
-        # No case shows a difference, but a changed line may still matter with other values.
-        if all(change.is_routine for _, changes in by_case for change in changes):
-            without_effect = [
-                lines
-                for lines in extra_cases.changed_lines()
-                if not any(map(lines.starts_like, unreached))
-            ]
+        if selection.is_whole:
+            unreached, without_effect = _unexplained_lines(extra_cases, by_case)
 
     compared = [name for name, _ in by_case]
     images = [
@@ -256,6 +250,19 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         withheld=[without_known(it.withheld, secrets) for it in outcomes if it.withheld],
         block=find_block(old, new, merged, [pair.new.name for pair in environments]),
     )
+
+
+def _unexplained_lines(
+    extra_cases: ExtraCases, by_case: Sequence[tuple[str, Sequence[Change]]]
+) -> tuple[list[Lines], list[Lines]]:
+    """Return the changed lines that no case reaches, and those that seem to have no effect."""
+    unreached = extra_cases.unreached()
+    if not all(change.is_routine for _, changes in by_case for change in changes):
+        return unreached, []
+
+    # No case shows a difference, but a changed line may still matter with other values.
+    changed = extra_cases.changed_lines()
+    return unreached, [lines for lines in changed if not any(map(lines.starts_like, unreached))]
 
 
 def _without_edits(environments: Sequence[CasePair]) -> Iterator[ExtraCase]:
