@@ -237,6 +237,14 @@ def test_given_values_go_to_both_sides(diff: Run) -> None:
     assert diff("--set=size=30Gi").out == "1 chart: 1 unchanged\n"
 
 
+def test_edited_case_in_ci_does_not_block_a_values_folder(diff: Run) -> None:
+    write(Path("shop"), {"ci/big-values.yaml": "size: 9Gi"})
+    commit(HERE)
+    write(Path("shop"), {"ci/big-values.yaml": "size: 10Gi"})
+
+    assert diff().code == 0
+
+
 def test_new_cluster_version_applies_to_both_sides(diff: Run) -> None:
     configure("defaults: {kubeVersion: '1.30'}")
     commit(HERE)
@@ -298,6 +306,17 @@ def test_renamed_environment_is_not_compared_in_every_format(diff: Run) -> None:
         assert "1 chart: 1 not compared" in report
     (compared,) = json.loads(as_json.out)["compared"]
     assert [entry["case"] for entry in compared["notCompared"]] == ["prod", "live"]
+
+
+def test_encrypted_environment_is_not_compared(diff: Run) -> None:
+    write(Path("shop"), {"values-prod.yaml": "sops:\n  mac: ENC[AES256_GCM,data:old]"})
+    commit(HERE)
+    replace_in("shop/values-prod.yaml", "old", "new")
+
+    code, out, _ = diff()
+
+    assert code == 0
+    assert "not compared: values-prod.yaml, because it is encrypted" in out
 
 
 def test_chart_bump_without_any_comparable_environment_gets_no_level(diff: Run) -> None:

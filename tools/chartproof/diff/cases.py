@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
-from chartproof.chart.config.file import all_cases, base_case
+from chartproof.chart.config.file import all_cases, base_case, environments_of
 from chartproof.errors import InputError, nearest
 
 
@@ -102,7 +102,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
     for name in chosen:
         before, after = old_cases.get(name), new_cases.get(name)
         case = after or old_cases[name]
-        if not (has_folders and case.is_environment) or case.expected_failure is not None:
+        if not (has_folders and _is_deployed(case)):
             cases = map(overridden, _unedited_cases(before, after))
             selected.pairs.extend(CasePair(same, same) for same in cases)
         elif reason := _why_not_an_upgrade(before, after):
@@ -111,7 +111,17 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
             # The new options describe the cluster as it is now, which both releases run in.
             installed = replace(old_cases[name], options=case.options)
             selected.pairs.append(CasePair(overridden(installed), overridden(case), True))
+
+    if has_folders and not selection.names:
+        for file in environments_of(new.path).encrypted():
+            selected.not_compared.append(Skipped(file.name, "it is encrypted"))
     return selected
+
+
+def _is_deployed(case: Case) -> bool:
+    """Return whether a case is an environment that isn't only a test."""
+    is_in_ci = case.home is not None and case.home.match("ci/*-values.yaml")
+    return case.is_environment and not is_in_ci and case.expected_failure is None
 
 
 def _why_not_an_upgrade(old: Case | None, new: Case | None) -> str | None:
