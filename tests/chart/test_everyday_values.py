@@ -11,8 +11,9 @@ from typing import Any
 
 import pytest
 
-from chartproof import Chart, Release
+from chartproof import Chart, Release, load_values
 from chartproof.chart.values import merge
+from devcluster import CHART
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import settings
@@ -32,6 +33,9 @@ EXTRA_WORKERS: dict[str, dict[str, Any]] = {
 WORKERS = ("producer", "consumer", *EXTRA_WORKERS)
 COMPONENTS = (*WORKERS, "broker")
 DIGEST = f"sha256:{'0' * 64}"
+HA = load_values([CHART / "profiles/ha.yaml"])
+REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+ZONE_OF_DATABASE = {"labelSelector": {"matchLabels": {"app": "database"}}, "topologyKey": "zone"}
 
 
 def with_extra_workers(sections: dict[str, Any]) -> dict[str, Any]:
@@ -357,17 +361,58 @@ def test_broker_with_an_existing_claim_or_no_persistence_claims_no_volume(
     assert {"name": "data", **volume} in pod_spec(release, "broker")["volumes"]
 
 
-def test_each_component_gets_its_own_node_affinity(render: Render) -> None:
-    def in_pool(pool: str) -> dict[str, Any]:
-        term = {"matchExpressions": [{"key": "pool", "operator": "In", "values": [pool]}]}
-        required = {"nodeSelectorTerms": [term]}
-        return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
+def in_pool(pool: str) -> dict[str, Any]:
+    """Return an affinity for the nodes of one pool."""
+    term = {"matchExpressions": [{"key": "pool", "operator": "In", "values": [pool]}]}
+    return {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": [term]}}}
 
+
+def test_each_component_gets_its_own_node_affinity(render: Render) -> None:
     release = render(each_with("affinity", {name: in_pool(name) for name in COMPONENTS}))
 
-    for name in COMPONENTS:
+    for name in WORKERS:
         assert pod_spec(release, name)["affinity"] == in_pool(name), name
+    preset = pod_spec(render(), "broker")["affinity"]
+    assert pod_spec(release, "broker")["affinity"] == in_pool("broker") | preset
     assert pod_spec(release, "reconciler")["affinity"] == in_pool("broker")
+
+
+@pytest.mark.parametrize(
+    "affinity",
+    [
+        in_pool("messaging"),
+        {"podAffinity": {REQUIRED: [ZONE_OF_DATABASE]}},
+        in_pool("messaging") | {"podAntiAffinity": None},
+        in_pool("messaging") | {"podAntiAffinity": {}},
+    ],
+    ids=["nodes", "pods", "null anti-affinity", "empty anti-affinity"],
+)
+def test_ha_profile_with_another_affinity_keeps_the_brokers_on_different_nodes(
+    render: Render, affinity: dict[str, Any]
+) -> None:
+    release = render(merge(HA, {"broker": {"affinity": affinity}}))
+
+    brokers = release.get("StatefulSet", "broker").body["spec"]["selector"]
+    apart = {REQUIRED: [{"labelSelector": brokers, "topologyKey": "kubernetes.io/hostname"}]}
+    assert pod_spec(release, "broker")["affinity"] == affinity | {"podAntiAffinity": apart}
+
+
+@pytest.mark.parametrize(
+    "broker",
+    [
+        {"affinity": in_pool("messaging") | {"podAntiAffinity": {REQUIRED: [ZONE_OF_DATABASE]}}},
+        {"affinity": in_pool("messaging"), "podAntiAffinity": {"preset": "none"}},
+    ],
+    ids=["own anti-affinity", "preset none"],
+)
+def test_broker_that_replaces_or_disables_the_preset_gets_its_affinity_as_written(
+    render: Render, broker: dict[str, Any]
+) -> None:
+    release = render(merge(HA, {"broker": broker}))
+
+    assert pod_spec(release, "broker")["affinity"] == broker["affinity"]
+
+
 
 
 @pytest.mark.parametrize(("tls", "listener"), [(False, "amqp"), (True, "amqps")])

@@ -20,13 +20,17 @@ spec:
       {{- $podMetadata := merge (dict "labels" $.facts.revision "checksums" $checksums) $scope }}
       {{- include "rabbitmq-workers.podMetadata" $podMetadata | nindent 6 }}
     spec:
-      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      {{- $withoutAffinity := dict "root" $ "component" "broker" "componentValues" (omit . "affinity") }}
+      {{- include "rabbitmq-workers.podSpec" $withoutAffinity | nindent 6 }}
       {{- /*
       Set the anti-affinity even for one broker. If the pod template depended on the number of
       brokers, scaling up would restart the running ones.
       */}}
-      {{- if and (not .affinity) (ne .podAntiAffinity.preset "none") }}
+      {{- if and (not .affinity.podAntiAffinity) (ne .podAntiAffinity.preset "none") }}
       affinity:
+        {{- with omit .affinity "podAntiAffinity" }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         podAntiAffinity:
           {{- if eq .podAntiAffinity.preset "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -43,6 +47,9 @@ spec:
                     {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 20 }}
                 topologyKey: {{ quote .podAntiAffinity.topologyKey }}
           {{- end }}
+      {{- else if .affinity }}
+      affinity:
+        {{- toYaml .affinity | nindent 8 }}
       {{- end }}
       {{- with .extraInitContainers }}
       initContainers:

@@ -6,7 +6,6 @@ import json
 import math
 import re
 from decimal import Decimal
-from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, assume, given, settings
@@ -208,8 +207,9 @@ def test_several_brokers_get_a_disruption_budget_and_anti_affinity(
     assert selected.items() <= template["metadata"]["labels"].items()
 
 
-def test_own_affinity_replaces_the_default(render: Render) -> None:
-    affinity: dict[str, Any] = {"nodeAffinity": {}}
+def test_own_anti_affinity_replaces_the_default(render: Render) -> None:
+    apart = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "database"}}}
+    affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
     release = render({"broker": {"replicas": 3, "affinity": affinity}})
     pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
     assert pod["affinity"] == affinity
