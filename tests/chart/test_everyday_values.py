@@ -413,6 +413,19 @@ def test_broker_that_replaces_or_disables_the_preset_gets_its_affinity_as_writte
     assert pod_spec(release, "broker")["affinity"] == broker["affinity"]
 
 
+def test_ha_profile_lets_a_drain_evict_unready_workers_but_not_unready_brokers(
+    render: Render,
+) -> None:
+    mails = {**EXTRA_WORKERS["mails"], "replicas": 2, "podDisruptionBudget": {"minAvailable": 1}}
+
+    release = render(merge(HA, {"workers": {"mails": mails}}))
+
+    policies = {
+        budget.short_name: budget.body["spec"].get("unhealthyPodEvictionPolicy")
+        for budget in release.of_kind("PodDisruptionBudget")
+    }
+    assert policies.pop("broker") == "IfHealthyBudget"
+    assert policies == dict.fromkeys(("producer", "consumer", "mails"), "AlwaysAllow")
 
 
 @pytest.mark.parametrize(("tls", "listener"), [(False, "amqp"), (True, "amqps")])

@@ -13,6 +13,8 @@ spec:
   {{- else }}
   maxUnavailable: {{ .maxUnavailable }}
   {{- end }}
+  {{- /* Otherwise pods that crash, or that wait for the broker, would block a node drain. */}}
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       {{- include "rabbitmq-workers.selectorLabels" $worker | nindent 6 }}

@@ -163,5 +163,5 @@ def test_disruption_budget_sets_min_available_or_max_unavailable(
     release = render({"consumer": values})
     found = spec(release, "PodDisruptionBudget", "consumer")
     assert found.pop("selector") == spec(release, "Deployment", "consumer")["selector"]
-    assert found == expected
+    assert found == expected | {"unhealthyPodEvictionPolicy": "AlwaysAllow"}
     assert len(release.of_kind("PodDisruptionBudget")) == 1

@@ -21,3 +21,4 @@ spec:
       app.kubernetes.io/component: consumer
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: messaging
+  unhealthyPodEvictionPolicy: AlwaysAllow

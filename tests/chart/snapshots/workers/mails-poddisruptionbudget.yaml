@@ -18,3 +18,4 @@ spec:
       app.kubernetes.io/component: mails
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
+  unhealthyPodEvictionPolicy: AlwaysAllow
