@@ -24,14 +24,9 @@ activeDeadlineSeconds: 270
 initContainers:
   {{- /* Drop `volumeDevices`, because the claims behind them are replaced below. */}}
   {{- $initContainers := include "rabbitmq-workers.rendered" (dict "root" .root "value" $values.extraInitContainers) }}
-  {{- range fromYamlArray $initContainers }}
+  {{- $sidecars := include "rabbitmq-workers.worker.nativeSidecars" . }}
+  {{- range concat (fromYamlArray $initContainers) (fromYamlArray $sidecars) }}
   - {{ omit . "volumeDevices" | toYaml | indent 4 | trim }}
-  {{- end }}
-  {{- /* Run extraContainers as native sidecars, so that they don't keep the pod from ending. */}}
-  {{- $sidecars := include "rabbitmq-workers.rendered" (dict "root" .root "value" $values.extraContainers) }}
-  {{- range fromYamlArray $sidecars }}
-  - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
-    restartPolicy: Always
   {{- end }}
   {{- if .installs }}
   {{- include "rabbitmq-workers.installer.container" (omit $scope "env") | nindent 2 }}

@@ -24,12 +24,16 @@ spec:
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
-  {{- if or .hasFramework .usesOwnBroker .componentValues.extraInitContainers }}
+  {{- $nativeSidecars := and .isJob (include "rabbitmq-workers.worker.nativeSidecars" .) }}
+  {{- if or .hasFramework .usesOwnBroker .componentValues.extraInitContainers $nativeSidecars }}
   initContainers:
   {{- end }}
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
     {{- with .componentValues.extraInitContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
+    {{- end }}
+    {{- with $nativeSidecars }}
+    {{- trim . | nindent 4 }}
     {{- end }}
     {{- if .installs }}
     {{- include "rabbitmq-workers.installer.container" . | nindent 4 }}
@@ -58,11 +62,24 @@ spec:
       {{- with include "rabbitmq-workers.worker.probes" . }}
       {{- . | nindent 6 }}
       {{- end }}
-    {{- with .componentValues.extraContainers }}
+    {{- with and (not .isJob) .componentValues.extraContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
     {{- end }}
   volumes:
     {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
+{{- end -}}
+
+{{/*
+A worker's extraContainers as entries of `initContainers`, for a pod that has to finish. Kubernetes
+stops such native sidecars when the other containers have ended.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.worker.nativeSidecars" -}}
+{{- $sidecars := include "rabbitmq-workers.rendered" (dict "root" .root "value" .componentValues.extraContainers) }}
+{{- range fromYamlArray $sidecars }}
+- {{ omit . "restartPolicy" | toYaml | indent 2 | trim }}
+  restartPolicy: Always
+{{- end }}
 {{- end -}}
 
 {{/*

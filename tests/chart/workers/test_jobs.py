@@ -7,8 +7,10 @@ from typing import Any
 from chartproof import Release
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import pod_spec
 
 SOURCE = {"kind": "Job", "source": "orders:read"}
+PROXY = {"name": "proxy", "image": "proxy:1"}
 
 
 def job(release: Release) -> Any:
@@ -23,6 +25,41 @@ def test_job_producer_runs_to_completion_without_a_deployment(render: Render) ->
     assert (spec["completions"], spec["parallelism"]) == (2, 2)
     assert spec["template"]["spec"]["restartPolicy"] == "OnFailure"
     assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
+
+
+def test_job_runs_an_inherited_sidecar_natively_while_a_deployment_does_not(render: Render) -> None:
+    fetch = {"name": "fetch", "image": "fetch:1"}
+    devices = {"volumeDevices": [{"name": "disk", "devicePath": "/dev/disk"}]}
+    templated = PROXY | devices | {"args": ["{{ .Release.Name }}"]}
+    defaults = {"extraInitContainers": [fetch], "extraContainers": [templated]}
+
+    release = render({"workerDefaults": defaults, "producer": SOURCE})
+
+    proxy = templated | {"args": ["release-name"]}
+    pod = job(release).body["spec"]["template"]["spec"]
+    assert [each["name"] for each in pod["containers"]] == ["producer"]
+    assert pod["initContainers"][:2] == [fetch, proxy | {"restartPolicy": "Always"}]
+    assert pod_spec(release, "consumer")["containers"][1:] == [proxy]
+
+
+def test_job_without_other_init_containers_still_gets_its_sidecar(render: Render) -> None:
+    image = {"repository": "shop/import", "tag": "1"}
+    program = {"kind": "Job", "framework": "none", "existingSecret": "login", "image": image}
+
+    release = render({"producer": {**program, "extraContainers": [PROXY]}})
+
+    pod = job(release).body["spec"]["template"]["spec"]
+    assert pod["initContainers"] == [PROXY | {"restartPolicy": "Always"}]
+
+
+def test_schedule_gets_no_sidecar_that_would_keep_its_job_running(render: Render) -> None:
+    schedules = {"nightly": {"schedule": "0 3 * * *", "queue": "test"}}
+
+    release = render({"workerDefaults": {"extraContainers": [PROXY]}, "schedules": schedules})
+
+    (cron_job,) = release.of_kind("CronJob")
+    pod = cron_job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+    assert [each["name"] for each in pod["containers"]] == ["tick"]
 
 
 def test_job_name_changes_with_its_pods(render: Render) -> None:
