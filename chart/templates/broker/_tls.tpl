@@ -13,7 +13,7 @@ Usage: root
 {{- $names = append $names (printf "*.%s-nodes.%s" .facts.broker $domain) -}}
 
 {{- $addresses := list -}}
-{{- range .Values.broker.tls.extraNames -}}
+{{- range append .Values.broker.tls.extraNames .Values.broker.tls.serverName | compact -}}
   {{- if regexMatch ":|^[0-9.]+$" . -}}
     {{- $addresses = append $addresses . -}}
   {{- else -}}

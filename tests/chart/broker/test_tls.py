@@ -244,6 +244,22 @@ def test_generated_certificate_is_valid_for_every_name_as_server_and_client(
     handshake(tmp_path, secret(release, "broker-tls"), secret(release, "broker-tls"), host)
 
 
+@pytest.mark.parametrize("name", ["mq.example.com", "10.0.0.1"])
+def test_generated_certificate_is_valid_for_the_server_name(
+    render: Render, tmp_path: Path, name: str
+) -> None:
+    made = secret(render(tls(serverName=name)), "broker-tls")
+    handshake(tmp_path, made, made, name)
+
+
+@pytest.mark.parametrize("extra", [[], ["mq.example.com"]], ids=str)
+def test_cert_manager_is_asked_once_for_the_server_name(render: Render, extra: list[str]) -> None:
+    source = {"source": "certManager", "certManager": {"issuerRef": {"name": "messaging"}}}
+    release = render(tls(**source, serverName="mq.example.com", extraNames=extra))
+    names = release.get("Certificate", "broker-tls").body["spec"]["dnsNames"]
+    assert names.count("mq.example.com") == 1
+
+
 def test_generated_certificate_is_valid_for_no_other_name(render: Render, tmp_path: Path) -> None:
     made = secret(render(tls()), "broker-tls")
     with pytest.raises(ssl.SSLCertVerificationError, match="not valid for"):
