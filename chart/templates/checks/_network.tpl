@@ -112,12 +112,21 @@
     {{- end }}
   {{- end }}
 
-  {{- $knownPorts := concat (keys $names) (list "amqp" "management" "metrics") $tlsPorts }}
+  {{- /* Environments with and without TLS may share values, so allow a node port for both forms. */}}
+  {{- $counterparts := dict
+        "amqp" "amqps" "management" "management-tls" "metrics" "metrics-tls"
+        "amqps" "amqp" "management-tls" "management" "metrics-tls" "metrics" }}
   {{- range $name, $_ := $service.nodePorts }}
-    {{- if not (has $name $knownPorts) }}
-      - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to
-        broker.extraPorts
-    {{- else if and $service.ports (not (has $name $service.ports)) }}
+    {{- $isOpen := has $name $clientPorts }}
+    {{- $counterpart := get $counterparts $name }}
+    {{- if not (or $isOpen $counterpart) }}
+      - broker.service.nodePorts has {{ $name }}, but the Service has no such port. Use one of
+        {{ join ", " $clientPorts }}, or add the port to broker.extraPorts
+    {{- else if not (or $isOpen (hasKey $service.nodePorts $counterpart)) }}
+      - broker.service.nodePorts has {{ $name }}, but that port is closed while broker.tls.enabled is
+        {{ $.Values.broker.tls.enabled }}. The open ports are {{ join ", " $clientPorts }}. Set
+        broker.service.nodePorts.{{ $counterpart }} instead
+    {{- else if and $isOpen $service.ports (not (has $name $service.ports)) }}
       - broker.service.nodePorts has {{ $name }}, but broker.service.ports does not. Remove the node
         port, unless you want to expose {{ $name }} too. In that case, add it to
         broker.service.ports

@@ -25,6 +25,11 @@ def ports(manifest: Manifest) -> list[str]:
     return [port["name"] for port in manifest.body["spec"]["ports"]]
 
 
+def node_ports(release: Release) -> dict[str, int]:
+    every = [port for each in release.of_kind("Service") for port in each.body["spec"]["ports"]]
+    return {port["name"]: port["nodePort"] for port in every if "nodePort" in port}
+
+
 def upgrade_from(release: Release) -> RenderOptions:
     live = tuple(json.dumps(it.body) for it in release.of_kind("Service"))
     return RenderOptions(is_upgrade=True, objects=live)
@@ -64,6 +69,7 @@ def test_certificate_covers_external_service_and_alias(render: Render) -> None:
     [
         (ALL_PORTS | {"ports": ["mqtt"]}, "use one of amqp, management, metrics"),
         (ONLY_AMQP | {"nodePorts": {"metrics": 30000}}, "nodePorts has metrics, but"),
+        (ALL_PORTS | {"nodePorts": {"epmd": 30000}}, "Use one of amqp, management, metrics"),
         (ONLY_AMQP | {"alias": f"{BROKER}-external"}, "already has a Service of that name"),
     ],
 )
@@ -72,6 +78,40 @@ def test_service_with_conflicting_ports_is_refused(
 ) -> None:
     (refusal,) = refusals(render, service(values))
     assert error in refusal
+
+
+@pytest.mark.parametrize(
+    ("tls", "closed", "instead", "open_ports"),
+    [
+        (True, "amqp", "amqps", "amqps, management-tls, metrics-tls"),
+        (True, "management", "management-tls", "amqps, management-tls, metrics-tls"),
+        (True, "metrics", "metrics-tls", "amqps, management-tls, metrics-tls"),
+        (False, "amqps", "amqp", "amqp, management, metrics"),
+        (False, "management-tls", "management", "amqp, management, metrics"),
+        (False, "metrics-tls", "metrics", "amqp, management, metrics"),
+    ],
+)
+def test_node_port_of_a_closed_port_is_refused_unless_its_counterpart_has_one_too(
+    render: Render, tls: bool, closed: str, instead: str, open_ports: str
+) -> None:
+    def pinning(numbers: dict[str, int | None], **more: Any) -> dict[str, Any]:
+        return service({"type": "NodePort", "nodePorts": numbers, **more}, tls={"enabled": tls})
+
+    (refusal,) = refusals(render, pinning({closed: 30001, instead: None}))
+
+    assert refusal.startswith(f"broker.service.nodePorts has {closed}, but that port is closed")
+    assert f"The open ports are {open_ports}." in refusal
+    assert f"broker.service.nodePorts.{instead}" in refusal
+
+    both: dict[str, int | None] = {closed: 30001, instead: 30002}
+    assert node_ports(render(pinning(both))) == {instead: 30002}
+    assert node_ports(render(pinning(both, ports=[instead]))) == {instead: 30002}
+
+
+def test_node_port_of_a_plain_listener_beside_tls_is_kept(render: Render) -> None:
+    tls = {"enabled": True, "plainListeners": True}
+    release = render(service({"type": "NodePort", "nodePorts": {"amqp": 30001}}, tls=tls))
+    assert node_ports(release) == {"amqp": 30001}
 
 
 def test_default_traffic_policy_is_left_out_of_a_cluster_ip_service(render: Render) -> None:
