@@ -158,22 +158,33 @@ Usage: SCOPE
   {{- end }}
 {{- end -}}
 
-{{/* Reports a PodDisruptionBudget that is invalid, or that would block every node drain. */}}
+{{/* Reports a PodDisruptionBudget that is invalid, or that would block node drains. */}}
 {{- define "rabbitmq-workers.checks.disruptionBudget" -}}
   {{- $budget := .componentValues.podDisruptionBudget }}
-  {{- $replicas := eq .componentValues.autoscaling.type "none" | ternary (int .componentValues.replicas) 0 }}
+  {{- $scaling := .componentValues.autoscaling }}
+  {{- $isFixed := eq $scaling.type "none" }}
+  {{- $fewest := $isFixed | ternary .componentValues.replicas $scaling.minReplicas | int }}
+  {{- $hasPods := or $fewest (not $isFixed) }}
+
+  {{- /* The fewest pods of which one may be evicted. Kubernetes rounds a percentage up. */}}
+  {{- $available := toString $budget.minAvailable }}
+  {{- $enough := add1 (atoi $available) }}
+  {{- if hasSuffix "%" $available }}
+    {{- $enough = trimSuffix "%" $available | atoi | sub 100 | divf 100 | ceil | int }}
+  {{- end }}
 
   {{- if $budget.enabled }}
     {{- if .isJob }}
       - {{ $.path }}.kind is Job, but {{ $.path }}.podDisruptionBudget.enabled is true: disable the
         budget, or use Deployment
-    {{- else if not (or (toString $budget.minAvailable) $budget.maxUnavailable) }}
+    {{- else if not (or $available $budget.maxUnavailable) }}
       - {{ $.path }}.podDisruptionBudget.minAvailable and
         {{ $.path }}.podDisruptionBudget.maxUnavailable are both empty: set one of them
-    {{- else if and $replicas (ge (int $budget.minAvailable) $replicas) }}
-      - {{ $.path }}.podDisruptionBudget.minAvailable is {{ $budget.minAvailable }}, with
-        {{ $.path }}.replicas {{ $replicas }}: this blocks node drains. Lower minAvailable, or add
-        replicas
+    {{- else if and $hasPods (lt (max $fewest 1) $enough) }}
+      {{- $key := $isFixed | ternary "replicas" "autoscaling.minReplicas" }}
+      - {{ $.path }}.podDisruptionBudget.minAvailable is {{ $available }}, with {{ $.path }}.{{ $key }}
+        {{ $fewest }}: this blocks node drains. Either raise {{ $.path }}.{{ $key }} to {{ $enough }},
+        or set {{ $.path }}.podDisruptionBudget.minAvailable to "" so that maxUnavailable applies
     {{- end }}
   {{- end }}
 {{- end -}}

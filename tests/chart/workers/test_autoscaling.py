@@ -8,8 +8,9 @@ from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions
+from chartproof import Release, RenderOptions, load_values
 from tests.chart.support.credentials import secret
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import mounted
 
@@ -165,3 +166,59 @@ def test_disruption_budget_sets_min_available_or_max_unavailable(
     assert found.pop("selector") == spec(release, "Deployment", "consumer")["selector"]
     assert found == expected | {"unhealthyPodEvictionPolicy": "AlwaysAllow"}
     assert len(release.of_kind("PodDisruptionBudget")) == 1
+
+
+def with_budget(budget: dict[str, object], pods: str) -> dict[str, Any]:
+    """Return values with a budget in workerDefaults. `pods` has the consumer's `--set` values."""
+    defaults = {"podDisruptionBudget": {"enabled": True, **budget}}
+    consumer = load_values(sets=[pods])
+    return {"workerDefaults": defaults, "producer": {"enabled": False}, "consumer": consumer}
+
+
+@pytest.mark.parametrize(
+    ("available", "pods", "key", "enough"),
+    [
+        ("50%", "replicas=1", "replicas", 2),
+        ("67%", "replicas=3", "replicas", 4),
+        ("80%", "replicas=4", "replicas", 5),
+        ("2", "replicas=2", "replicas", 3),
+        (1, "autoscaling.type=hpa,replicas=3", "autoscaling.minReplicas", 2),
+        (1, "autoscaling.type=keda,autoscaling.minReplicas=0", "autoscaling.minReplicas", 2),
+        ("10%", "autoscaling.type=keda,autoscaling.minReplicas=0", "autoscaling.minReplicas", 2),
+        (3, "autoscaling.type=keda,autoscaling.minReplicas=2", "autoscaling.minReplicas", 4),
+    ],
+)
+def test_budget_that_can_block_a_drain_is_refused_with_two_cures_that_work(
+    render: Render, available: object, pods: str, key: str, enough: int
+) -> None:
+    budget = {"minAvailable": available}
+
+    (refusal,) = refusals(render, with_budget(budget, pods))
+
+    assert refusal.startswith(f"consumer.podDisruptionBudget.minAvailable is {available}, with")
+    assert f"raise consumer.{key} to {enough}" in refusal
+    assert render(with_budget(budget, f"{pods},{key}={enough}")).manifests
+
+    assert 'set consumer.podDisruptionBudget.minAvailable to ""' in refusal
+    cleared = render(with_budget(budget, f"{pods},podDisruptionBudget.minAvailable="))
+    assert spec(cleared, "PodDisruptionBudget", "consumer")["maxUnavailable"] == 1
+
+
+@pytest.mark.parametrize(
+    ("budget", "pods"),
+    [
+        ({"minAvailable": "66%"}, "replicas=3"),
+        ({"minAvailable": "50%"}, "replicas=0"),
+        ({"minAvailable": "0%"}, "replicas=1"),
+        ({"minAvailable": 0}, "autoscaling.type=keda,autoscaling.minReplicas=0"),
+        ({"minAvailable": 1}, "autoscaling.type=hpa,autoscaling.minReplicas=2,replicas=1"),
+        ({}, "autoscaling.type=keda,autoscaling.minReplicas=0"),
+        # Kubernetes rounds this percentage up too, so one pod may go.
+        ({"maxUnavailable": "10%"}, "replicas=1"),
+    ],
+    ids=str,
+)
+def test_budget_that_always_lets_one_pod_go_is_accepted(
+    render: Render, budget: dict[str, object], pods: str
+) -> None:
+    assert render(with_budget(budget, pods)).of_kind("PodDisruptionBudget")
