@@ -249,6 +249,8 @@ producer:
         seccompProfile:
           type: RuntimeDefault
       resources: &little
+        requests:
+          cpu: 10m
         limits:
           memory: 16Mi
   extraInitContainers:

@@ -39,5 +39,7 @@ networkPolicy:
 monitoring:
   serviceMonitor:
     enabled: true
+  podMonitor:
+    enabled: true
   prometheusRule:
     enabled: true

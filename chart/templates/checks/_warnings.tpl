@@ -16,8 +16,15 @@ don't do what they seem to.
   {{- if .facts.hasReconciler }}
     {{- $queues := include "rabbitmq-workers.warnings.queues" . | include "rabbitmq-workers.unwrap" }}
     {{- include "rabbitmq-workers.firstLines" (dict "text" $queues "more" "WARNING: and %d more about queues.") }}
+
+    {{- $timeouts := include "rabbitmq-workers.warnings.timeouts" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $timeouts "more" "WARNING: and %d more about timeouts.") }}
   {{- end }}
 
+  {{- $sidecars := include "rabbitmq-workers.warnings.sidecars" . | include "rabbitmq-workers.unwrap" }}
+  {{- include "rabbitmq-workers.firstLines" (dict "text" $sidecars "more" "WARNING: and %d more about sidecars.") }}
+
+  {{- include "rabbitmq-workers.warnings.alerts" . | include "rabbitmq-workers.unwrap" }}
   {{- include "rabbitmq-workers.warnings.workers" . | include "rabbitmq-workers.unwrap" }}
 {{- end -}}
 
@@ -143,6 +150,75 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
           the pattern.
       {{- end }}
     {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/* Warns when a handler may run for longer than RabbitMQ waits for its acknowledgement. */}}
+{{- define "rabbitmq-workers.warnings.timeouts" -}}
+  {{- $config := print .Values.broker.extraConfig "\n" .Values.broker.advancedConfig }}
+  {{- $isInConfig := regexMatch `(?m)^[^#%\n]*\bconsumer_timeout\b` $config }}
+
+  {{- range $name, $queue := .facts.queues }}
+    {{- $isSetElsewhere := or $isInConfig (dig "arguments" "x-consumer-timeout" 0 $queue) }}
+    {{- range $.Values.policies }}
+      {{- $isInPolicy := and (hasKey .definition "consumer-timeout") (regexMatch .pattern $name) }}
+      {{- $isSetElsewhere = or $isSetElsewhere $isInPolicy }}
+    {{- end }}
+    {{- $limit := $queue.consumerTimeoutSeconds | default 1800 | int }}
+
+    {{- range get $.facts.consumers $name | default list }}
+      {{- $own := dig $name "timeoutSeconds" 0 $.Values.queues }}
+      {{- $section := hasKey .overrides "timeoutSeconds" | ternary .path "workerDefaults" }}
+      {{- $timeout := $own | default .componentValues.timeoutSeconds | ceil | int }}
+      {{- if and (gt $timeout $limit) (not $isSetElsewhere) }}
+        {{- /* As consumer_timeout in the library's options.py: a message may wait for one other job. */}}
+        WARNING: {{ empty $own | ternary $section (print "queues." $name) }}.timeoutSeconds is
+          {{ $timeout }}, but RabbitMQ takes a message of the queue {{ $name }} back after {{ $limit }}
+          seconds, so a longer job never succeeds. Set queues.{{ $name }}.consumerTimeoutSeconds to
+          at least {{ mul 2 $timeout | add 300 }}.
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/* Warns about a sidecar without a request. An autoscaler needs a request in every container. */}}
+{{- define "rabbitmq-workers.warnings.sidecars" -}}
+  {{- range $worker := .facts.workers }}
+    {{- $measured := include "rabbitmq-workers.worker.measuredResources" . | fromJsonArray }}
+    {{- range $key, $containers := pick .componentValues "extraContainers" "extraInitContainers" }}
+      {{- $section := hasKey $worker.overrides $key | ternary $worker.path "workerDefaults" }}
+      {{- range $container := $containers }}
+        {{- $isSidecar := or (eq $key "extraContainers") (eq (toString .restartPolicy) "Always") }}
+        {{- /* A limit counts as a request. Search the text, because `resources` can have any shape. */}}
+        {{- $resources := toJson .resources }}
+        {{- range $measured }}
+          {{- if and $isSidecar (not (regexMatch (printf `"%s":["0-9]` .) $resources)) }}
+            WARNING: {{ $container.name }} in {{ $section }}.{{ $key }} has no {{ . }} request, so
+              {{ $worker.path }}.autoscaling cannot scale on {{ . }}. Set resources.requests.{{ . }}
+              in that container.
+          {{- end }}
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/* Warns about alerts whose metrics nothing scrapes. */}}
+{{- define "rabbitmq-workers.warnings.alerts" -}}
+  {{- $monitoring := .Values.monitoring }}
+  {{- $rule := $monitoring.prometheusRule }}
+  {{- $scrapesBrokers := or $monitoring.serviceMonitor.enabled $rule.selectors.broker }}
+  {{- $scrapesWorkers := or $monitoring.podMonitor.enabled $rule.selectors.workers }}
+
+  {{- if and $rule.enabled .Values.broker.enabled (not $scrapesBrokers) }}
+    WARNING: monitoring.prometheusRule.enabled is true, but the alerts have no metrics of the brokers,
+      so RabbitMQQuorumLost never stops firing. Set monitoring.serviceMonitor.enabled to true. If you
+      scrape the brokers yourself, set monitoring.prometheusRule.selectors.broker instead.
+  {{- end }}
+  {{- if and $rule.enabled .facts.frameworkWorkers (not $scrapesWorkers) }}
+    WARNING: monitoring.prometheusRule.enabled is true, but the alerts have no metrics of the workers,
+      so WorkersMissing may never stop firing. Set monitoring.podMonitor.enabled to true. If you
+      scrape the workers yourself, set monitoring.prometheusRule.selectors.workers instead.
   {{- end }}
 {{- end -}}
 

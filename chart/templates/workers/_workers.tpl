@@ -122,6 +122,30 @@ Usage: root
   {{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}
 
+{{/*
+Prints, as a JSON array, the resources that a worker's autoscaler compares with the requests of the
+whole pod. The user's own hpa.metrics are left out.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.worker.measuredResources" -}}
+  {{- $scaling := .componentValues.autoscaling -}}
+  {{- $measured := list -}}
+  {{- if and (eq $scaling.type "hpa") (not $scaling.hpa.metrics) -}}
+    {{- $measured = append $measured "cpu" -}}
+  {{- end -}}
+  {{- if and (eq $scaling.type "hpa") $scaling.hpa.targetMemoryUtilizationPercentage -}}
+    {{- $measured = append $measured "memory" -}}
+  {{- end -}}
+
+  {{- range eq $scaling.type "keda" | ternary $scaling.keda.triggers list -}}
+    {{- /* In KEDA, only the triggers cpu and memory can have this metric type. */ -}}
+    {{- if and (eq (toString .metricType) "Utilization") (not (.metadata).containerName) -}}
+      {{- $measured = append $measured .type -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $measured -}}
+{{- end -}}
+
 {{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: dict "root" $ "key" KEY */}}
 {{- define "rabbitmq-workers.schedule.name" -}}
   {{- $name := lower .key | replace "_" "-" | trimAll "-" -}}

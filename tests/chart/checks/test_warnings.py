@@ -16,6 +16,26 @@ SAFE = ("broker.replicas=3", IMAGE)
 OVERRIDING = ("policies.all.priority=1", "policies.all.definition.dead-letter-exchange=test.dead")
 EXPOSED = "broker.service.type=LoadBalancer,broker.tls.enabled=true,broker.tls.plainListeners=true"
 MQTT = ("broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=8883")
+ALERTS = "monitoring.prometheusRule.enabled=true"
+SERVICE_MONITOR = "monitoring.serviceMonitor.enabled=true"
+POD_MONITOR = "monitoring.podMonitor.enabled=true"
+EXTERNAL = "broker.enabled=false,externalBroker.existingSecret=login"
+SHARED = f"{EXTERNAL},externalBroker.management.existingSecret=management"
+OWN_PROGRAM = (
+    "producer.enabled=false,consumer.framework=none,consumer.existingSecret=login",
+    "consumer.image.repository=shop/orders,consumer.image.tag=v1",
+)
+HPA = "consumer.autoscaling.type=hpa"
+ON_MEMORY = "consumer.autoscaling.hpa.targetMemoryUtilizationPercentage=75"
+OWN_METRICS = "consumer.autoscaling.hpa.metrics[0].type=External"
+KEDA = "consumer.autoscaling.type=keda"
+TRIGGER = "consumer.autoscaling.keda.triggers[0]"
+SIDECAR = "consumer.extraContainers[0]"
+PROXY = f"{SIDECAR}.name=proxy"
+INIT = "consumer.extraInitContainers[0]"
+LONG_JOB = "consumer.timeoutSeconds=2700"
+INGRESS = "ingress.enabled=true,ingress.hosts={mq.example.com}"
+ROUTE = "httpRoute.enabled=true,httpRoute.parentRefs[0].name=internal"
 
 
 def warnings(release: Release) -> list[str]:
@@ -101,6 +121,29 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             ["consumer.queues={orders}", "queues.orders.deadLetter.enabled=false"],
             "queues.orders.deadLetter.enabled is false",
         ),
+        ([ALERTS, POD_MONITOR], "Set monitoring.serviceMonitor.enabled to true"),
+        ([ALERTS, SERVICE_MONITOR], "Set monitoring.podMonitor.enabled to true"),
+        ([ALERTS, SHARED], "the alerts have no metrics of the workers"),
+        ([HPA, PROXY], "proxy in consumer.extraContainers has no cpu request"),
+        ([HPA, PROXY, f"{SIDECAR}.resources=null"], "Set resources.requests.cpu"),
+        ([HPA, PROXY, f"{SIDECAR}.resources.requests=null"], "has no cpu request"),
+        ([HPA, PROXY, f"{SIDECAR}.resources.requests.cpu=null"], "has no cpu request"),
+        ([HPA, PROXY, f"{SIDECAR}.resources=small"], "has no cpu request"),
+        ([HPA, "workerDefaults.extraContainers[0].name=proxy"], "proxy in workerDefaults.extra"),
+        ([HPA, f"{INIT}.name=proxy,{INIT}.restartPolicy=Always"], "in consumer.extraInitCont"),
+        ([HPA, ON_MEMORY, PROXY, f"{SIDECAR}.resources.limits.cpu=1"], "has no memory request"),
+        ([HPA, ON_MEMORY, OWN_METRICS, PROXY], "has no memory request"),
+        ([KEDA, f"{TRIGGER}.type=cpu,{TRIGGER}.metricType=Utilization", PROXY], "no cpu request"),
+        ([LONG_JOB], "Set queues.test.consumerTimeoutSeconds to at least 5700"),
+        ([LONG_JOB, SHARED], "consumer.timeoutSeconds is 2700"),
+        (["workerDefaults.timeoutSeconds=2700"], "workerDefaults.timeoutSeconds is 2700"),
+        (["queues.test.timeoutSeconds=2700"], "queues.test.timeoutSeconds is 2700"),
+        ([LONG_JOB, "queues.test.consumerTimeoutSeconds=2000"], "after 2000 seconds"),
+        ([LONG_JOB, "broker.extraConfig=# consumer_timeout = 9000000"], "after 1800 seconds"),
+        (
+            [LONG_JOB, "consumer.queues={test,mails}", "queues.test.consumerTimeoutSeconds=5700"],
+            "Set queues.mails.consumerTimeoutSeconds",
+        ),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
@@ -109,6 +152,102 @@ def test_each_risky_value_gets_exactly_one_warning(
 ) -> None:
     (warning,) = warnings(render_with(*SAFE, *sets))
     assert warned in warning
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        [ALERTS, SERVICE_MONITOR, POD_MONITOR],
+        [ALERTS, POD_MONITOR, 'monitoring.prometheusRule.selectors.broker=job="mq"'],
+        [ALERTS, SERVICE_MONITOR, 'monitoring.prometheusRule.selectors.workers=job="shop"'],
+        [ALERTS, POD_MONITOR, EXTERNAL],
+        [ALERTS, POD_MONITOR, SHARED],
+        [ALERTS, SERVICE_MONITOR, "producer.enabled=false,consumer.enabled=false"],
+        [ALERTS, SERVICE_MONITOR, *OWN_PROGRAM],
+    ],
+    ids=" ".join,
+)
+def test_alerts_with_metrics_of_every_part_get_no_warning(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert warnings(render_with(*SAFE, *sets)) == []
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        [PROXY],
+        [HPA, PROXY, f"{SIDECAR}.resources.requests.cpu=10m"],
+        [HPA, PROXY, f"{SIDECAR}.resources.requests.cpu=0"],
+        [HPA, PROXY, f"{SIDECAR}.resources.limits.cpu=1,{SIDECAR}.resources.requests=null"],
+        [HPA, PROXY, OWN_METRICS],
+        [HPA, PROXY, OWN_METRICS, ON_MEMORY, f"{SIDECAR}.resources.limits.memory=16Mi"],
+        [HPA, f"{INIT}.name=migrate"],
+        [KEDA, PROXY, ON_MEMORY, f"{TRIGGER}.type=cron"],
+        [KEDA, PROXY, f"{TRIGGER}.type=cpu,{TRIGGER}.metricType=AverageValue"],
+        [
+            KEDA,
+            PROXY,
+            f"{TRIGGER}.type=cpu,{TRIGGER}.metricType=Utilization",
+            f"{TRIGGER}.metadata.containerName=consumer",
+        ],
+    ],
+    ids=" ".join,
+)
+def test_sidecar_that_leaves_the_autoscaler_working_gets_no_warning(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert warnings(render_with(*SAFE, *sets)) == []
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        ["consumer.timeoutSeconds=1800"],
+        ["queues.test.timeoutSeconds=60"],
+        ["queues.test.consumerTimeoutSeconds=5700"],
+        ["queueDefaults.consumerTimeoutSeconds=5700"],
+        ["queues.test.arguments.x-consumer-timeout=5700000"],
+        ["broker.extraConfig=heartbeat = 20\nconsumer_timeout = 5700000"],
+        ["broker.advancedConfig=[{rabbit\\, [{consumer_timeout\\, undefined}]}]."],
+        [
+            *OVERRIDING,
+            "policies.all.pattern=^test$,policies.all.definition.consumer-timeout=9000000",
+        ],
+        # The chart can neither see nor raise the limit of this broker.
+        [EXTERNAL],
+    ],
+    ids=" ".join,
+)
+def test_long_job_that_may_fit_the_consumer_timeout_gets_no_warning(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert warnings(render_with(*SAFE, LONG_JOB, *sets)) == []
+
+
+@pytest.mark.parametrize(
+    ("exposed", "advice"),
+    [(INGRESS, "backend-protocol: HTTPS"), (ROUTE, "BackendTLSPolicy")],
+)
+def test_exposed_ui_gets_a_note_only_if_it_speaks_only_https(
+    render_with: Render, exposed: str, advice: str
+) -> None:
+    tls = "broker.tls.enabled=true"
+
+    release = render_with(*SAFE, exposed, tls)
+
+    (note,) = re.findall(r"^NOTE: .+$", release.notes, re.MULTILINE)
+    assert advice in note
+    assert warnings(release) == []
+    for sets in ([], [tls, "broker.tls.plainListeners=true"], [tls, EXTERNAL]):
+        assert advice not in render_with(*SAFE, exposed, *sets).notes
+
+
+@pytest.mark.parametrize(("path", "url"), [("", ":15672 "), ("/rabbitmq", ":15672/rabbitmq/ ")])
+def test_url_of_the_ui_in_the_notes_ends_its_path_with_a_slash(
+    render_with: Render, path: str, url: str
+) -> None:
+    assert f"http://localhost{url}" in render_with(f"broker.managementPath={path}").notes
 
 
 @pytest.mark.parametrize(

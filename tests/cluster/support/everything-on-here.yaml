@@ -47,6 +47,8 @@ producer:
         seccompProfile:
           type: RuntimeDefault
       resources:
+        requests:
+          cpu: 10m
         limits:
           memory: 16Mi
 consumer:

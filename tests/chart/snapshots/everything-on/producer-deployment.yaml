@@ -124,6 +124,8 @@ spec:
           resources:
             limits:
               memory: 16Mi
+            requests:
+              cpu: 10m
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -145,6 +147,8 @@ spec:
           resources:
             limits:
               memory: 16Mi
+            requests:
+              cpu: 10m
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

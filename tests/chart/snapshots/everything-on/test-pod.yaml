@@ -97,6 +97,8 @@ spec:
       resources:
         limits:
           memory: 16Mi
+        requests:
+          cpu: 10m
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -113,6 +115,8 @@ spec:
       resources:
         limits:
           memory: 16Mi
+        requests:
+          cpu: 10m
       restartPolicy: Always
       securityContext:
         allowPrivilegeEscalation: false
