@@ -11,7 +11,8 @@ only after the hooks have run. The checks in this file need access to the cluste
   {{- if and .facts.liveStatefulSet (eq $wantsClaims (empty $liveTemplate)) }}
     - broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's
       volumeClaimTemplates, which are immutable. On another PersistentVolumeClaim, a broker starts
-      without its messages. Undo this change, or see docs/operations/runbooks.md#change-the-volumes
+      without its messages. Did you leave out a values file? If not, undo this change, or see
+      docs/operations/runbooks.md#change-the-volumes
   {{- else if $wantsClaims }}
     {{- $wanted := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml }}
     {{- $scope := dict "root" . "live" $liveTemplate "wanted" $wanted }}
@@ -43,14 +44,16 @@ Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
         {{- $isGlobal := and (eq $key "storageClass") $wanted (not $persistence.storageClass) }}
         {{- $origin := empty $isGlobal | ternary "" " (from global.storageClass or global.defaultStorageClass)" }}
         - broker.persistence.{{ $key }} is {{ toJson $wanted }}{{ $origin }}, but the volumes were
-          created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new
-          volumes, see docs/operations/runbooks.md#change-the-volumes
+          created with {{ get $live $key | toJson }}, which cannot be changed. Did you leave out a
+          values file? If not, see docs/operations/runbooks.md#change-the-volumes
       {{- else if lt $wanted $live.size }}
         - broker.persistence.size is {{ $persistence.size }}, but the volumes were created with
-          {{ $liveSize }}: a volume cannot shrink. Set broker.persistence.size to {{ $liveSize }}
+          {{ $liveSize }}: a volume cannot shrink. Did you leave out a values file? If not, set
+          broker.persistence.size to {{ $liveSize }}
       {{- else }}
         - broker.persistence.size is {{ $persistence.size }}, but the volumes were created with
-          {{ $liveSize }}: see docs/operations/runbooks.md#grow-the-volumes
+          {{ $liveSize }}. Did you leave out a values file? If not, see
+          docs/operations/runbooks.md#grow-the-volumes
       {{- end }}
     {{- end }}
   {{- end }}
@@ -83,8 +86,8 @@ Usage: as for claimTemplate
           never got a volume and would stay Pending: see docs/operations/runbooks.md#pending-claim
       {{- else if lt $found.size $wanted.size }}
         - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes
-          were created with {{ .spec.resources.requests.storage }}: see
-          docs/operations/runbooks.md#grow-the-volumes
+          were created with {{ .spec.resources.requests.storage }}. Did you leave out a values file?
+          If not, see docs/operations/runbooks.md#grow-the-volumes
       {{- end }}
     {{- end }}
   {{- end }}

@@ -177,7 +177,8 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     options = upgrade_of(render(broker(persistence={"size": "2560Mi"})))
     assert render(half, options=options).manifests
     (refusal,) = refusals(render, broker(persistence={"size": "2Gi"}), options=options)
-    assert "a volume cannot shrink. Set broker.persistence.size to 2560Mi" in refusal
+    assert "a volume cannot shrink" in refusal
+    assert "set broker.persistence.size to 2560Mi" in refusal
 
 
 def test_upgrade_with_unchanged_claim_labels_is_accepted(render: Render) -> None:

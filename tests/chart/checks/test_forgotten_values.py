@@ -87,6 +87,21 @@ def test_error_about_a_kept_size_says_where_the_number_is_from(render: Render) -
         )
 
 
+@pytest.mark.parametrize(
+    "persistence",
+    [{"size": "20Gi"}, {"size": "4Gi"}, {"storageClass": "fast"}, {"existingClaim": "mine"}],
+    ids=str,
+)
+def test_error_about_forgotten_volumes_asks_for_the_values_file_before_other_advice(
+    render: Render, persistence: dict[str, str]
+) -> None:
+    statefulset = render({"broker": {"persistence": persistence}}).get("StatefulSet", "broker")
+
+    (refusal,) = refusals(render, {}, upgrade_of(statefulset.body))
+
+    assert "Did you leave out a values file? If not, " in refusal
+
+
 def test_forgotten_existing_secret_is_refused_while_several_brokers_run(render: Render) -> None:
     statefulset, _ = live_objects(render, auth={"existingSecret": "mine"})
     data = {"erlang-cookie": b64encode(b"cookie").decode()}
