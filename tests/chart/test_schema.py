@@ -26,9 +26,11 @@ INHERITING = ("producer.", "consumer.")
 # The values with a default that a user may remove, by setting them to null.
 REMOVABLE = {
     "global",
+    "broker.image.registry",
     "broker.livenessProbe",
     "broker.readinessProbe",
     "broker.startupProbe",
+    "reconciler.image.registry",
     "workerDefaults.code.files",
     "workerDefaults.packageIndex.existingSecret",
     "workerDefaults.packageIndex.url",

@@ -128,6 +128,41 @@ def test_value_of_another_shape_or_place_is_refused_with_a_hint(errors_of: Error
     assert "whenScaled" in errors["broker.replicas"]
 
 
+def test_cluster_operators_key_is_refused_with_our_key(errors_of: Errors) -> None:
+    hints = {
+        "rabbitmq": "`broker.extraConfig`",
+        "additionalConfig": "`broker.extraConfig`",
+        "additionalPlugins": "`broker.plugins`",
+        "broker.rabbitmq": "`extraConfig`",
+        "broker.additionalConfig": "`extraConfig`",
+        "broker.additionalPlugins": "`plugins`",
+        "broker.persistence.storage": "`size`",
+    }
+
+    errors = errors_of([f"{path}=a" for path in hints])
+
+    for path, hint in hints.items():
+        assert hint in errors[path], path
+
+
+def test_image_part_with_a_digest_or_a_scheme_is_refused_with_what_to_write(
+    errors_of: Errors,
+) -> None:
+    images = [f"{level}.image" for level in ("broker", "reconciler", *WORKERS)]
+    registries = ["global.imageRegistry", *(f"{image}.registry" for image in images)]
+    sets = [f"{registry}=https://harbor.example.com" for registry in registries]
+    sets += [f"{image}.tag=v1@sha256:{'0' * 64},{image}.digest={'0a' * 32}" for image in images]
+    sets += [f"{image}.repository=shop" for image in images]
+
+    errors = errors_of(sets)
+
+    for registry in registries:
+        assert "without https://" in errors[registry], registry
+    for image in images:
+        assert "in `digest`" in errors[f"{image}.tag"], image
+        assert "sha256: and 64" in errors[f"{image}.digest"], image
+
+
 def test_host_network_is_refused_with_its_dns_policy_and_its_risk(errors_of: Errors) -> None:
     paths = ["hostNetwork", *(f"{level}.hostNetwork" for level in ("broker", *WORKERS))]
 

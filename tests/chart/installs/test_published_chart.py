@@ -128,6 +128,21 @@ ROWS = {
         f"m.example/mq/rabbitmq:{BROKER_TAG}",
         component="broker",
     ),
+    "broker, null registry": Row(
+        image("broker", registry=None, repository="acme/rabbitmq"),
+        f"acme/rabbitmq:{BROKER_TAG}",
+        component="broker",
+    ),
+    "broker, null registry, mirror": Row(
+        image("broker", registry=None) | MIRROR,
+        f"m.example/library/rabbitmq:{BROKER_TAG}",
+        component="broker",
+    ),
+    "reconciler, null registry": Row(
+        image("reconciler", registry=None, repository="harbor.example/python"),
+        f"harbor.example/python:{PYTHON_TAG}",
+        component="reconciler",
+    ),
     "reconciler, full name": Row(
         image("reconciler", repository="harbor:5000/base/python"),
         f"harbor:5000/base/python:{PYTHON_TAG}",
@@ -153,12 +168,6 @@ def test_repository_with_a_tag_or_digest_is_refused_with_advice(
     for each in (chart, published):
         with pytest.raises(ValuesError, match=r"consumer\.image\.repository: .* in `tag`"):
             render(each, image("consumer", repository=repository, tag="v1"))
-
-
-@pytest.mark.parametrize("section", ["broker", "reconciler"])
-def test_null_registry_is_refused_outside_the_workers(chart: Chart, section: str) -> None:
-    with pytest.raises(ValuesError, match=rf"{section}\.image.*registry"):
-        render(chart, image(section, registry=None))
 
 
 def test_published_chart_has_the_default_values_of_the_clone(published: Chart) -> None:
