@@ -207,7 +207,8 @@ broker:
     extraNames: []
     # -- The name that the release's clients expect in the certificate. Set this if your certificate
     # doesn't cover the Service names. If it doesn't cover the pods' names either, you must also set
-    # `interNode` to false, which leaves the traffic between brokers unencrypted.
+    # `interNode` to false, which leaves the traffic between brokers unencrypted. A certificate that
+    # the chart or cert-manager issues gets this name too.
     serverName: ""
     # -- Lifetime of generated certificates in days.
     validityDays: 3650
@@ -248,11 +249,13 @@ broker:
   plugins: []
   # -- Ports for the protocols of plugins, such as [{name: mqtt, port: 1883}].
   extraPorts: []
-  # -- Path prefix for the management UI and API, such as /rabbitmq behind a proxy.
+  # -- Path prefix for the management UI and API, such as /rabbitmq behind a proxy. In a browser,
+  # end the UI's URL with a slash, as in /rabbitmq/.
   managementPath: ""
   # Additional definitions, such as an export from another broker.
   definitions:
     # -- The name of a Secret with additional definitions to import, in RabbitMQ's JSON format.
+    # Whatever you later remove from the definitions stays on the broker.
     existingSecret: ""
     # -- The Secret's key that holds the definitions.
     secretKey: definitions.json
@@ -392,7 +395,8 @@ broker:
   nodeSelector: {}
   # -- Taints that the pods tolerate.
   tolerations: []
-  # -- The affinity of the pods. If you set this, it overrides `podAntiAffinity`.
+  # -- The affinity of the pods, such as a `nodeAffinity` for a node pool. The preset in
+  # `broker.podAntiAffinity` still applies, unless this map has a `podAntiAffinity` of its own.
   affinity: {}
   podAntiAffinity:
     # -- How strictly to keep the brokers on different nodes: soft (preferred), hard (required) or
@@ -458,7 +462,8 @@ exchanges: {}
 policies: {}
 # -- RabbitMQ users for your applications, by name. Each can have `tags`, a `username`, and
 # `permissions` for each virtual host. The chart generates a password once, unless you set
-# `password`, or `existingSecret` and its `secretKeys`.
+# `password`, or `existingSecret` and its `secretKeys`. If a worker with `framework: none` connects
+# as the user, your `existingSecret` also needs the key `connection_string`, with the broker's URL.
 users: {}
 #  web:
 #    permissions:
@@ -578,6 +583,7 @@ workerDefaults:
   # -- Where the handlers run: threads or processes. Use processes for CPU-bound work.
   pool: threads
   # -- How many seconds a handler may run before its message counts as failed. 0 means no limit.
+  # For more than 1800 seconds, also raise `consumerTimeoutSeconds` in the queue's entry of `queues`.
   timeoutSeconds: 0
   # -- The most messages that a batch handler gets in one call. The default, 0, means 50, or half of
   # `prefetch` if that is less.
@@ -676,10 +682,11 @@ workerDefaults:
       # you set `externalBroker.management`.
       managementUrl: ""
   podDisruptionBudget:
-    # -- Limit how many pods a node drain can evict at a time.
+    # -- Limit how many ready pods a node drain can evict at a time. A pod that isn't ready can
+    # always be evicted.
     enabled: false
     # -- How many pods must stay available, as a number or a percentage such as 50%. If empty,
-    # `maxUnavailable` applies.
+    # `maxUnavailable` applies. One pod must be free to go, even at `autoscaling.minReplicas`.
     minAvailable: ""
     # -- Maximum unavailable pods, as a number or a percentage.
     maxUnavailable: 1
@@ -701,8 +708,9 @@ workerDefaults:
   # -- How many seconds a stopping pod has to finish its messages before it is killed. Allow more
   # time than your slowest message takes.
   terminationGracePeriodSeconds: 30
-  # -- Sidecar containers. Helm evaluates templates in them, so escape each expression that is meant
-  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``.
+  # -- Sidecar containers. In a Job they run as native sidecars, which stop when the worker ends.
+  # Helm evaluates templates in them, so escape each expression that is meant for another program,
+  # such as Vault Agent: ``{{`{{ with secret "db" }}`}}``.
   extraContainers: []
   # -- Extra init containers, which start before the worker waits for the broker. For a native
   # sidecar, set `restartPolicy: Always`. You can use Helm templates in this value.
@@ -915,7 +923,7 @@ monitoring:
     metricRelabelings: []
   prometheusRule:
     # -- Install alerts for the brokers and the workers. See docs/operations/alerts.md for what each
-    # alert means.
+    # alert means. The alerts need metrics, so also enable `serviceMonitor` and `podMonitor`.
     enabled: false
     # -- Labels that Prometheus uses to select the PrometheusRule.
     labels: {}

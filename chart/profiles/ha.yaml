@@ -26,6 +26,8 @@ workerDefaults:
       whenUnsatisfiable: ScheduleAnyway
       # Otherwise a rollout also counts the pods that it replaces, and may leave a node empty.
       matchLabelKeys: [pod-template-hash]
+# An autoscaler ignores these replicas, so give an autoscaled worker `autoscaling.minReplicas: 2`.
+# A producer with `kind: Job` runs once for each replica, so give such a producer `replicas: 1`.
 producer:
   replicas: 2
 consumer:

@@ -232,7 +232,9 @@ and a user who obeyed would expose the broker.
   {{- if and (ne $broker.service.type "ClusterIP") (not $allowsAnyClient) }}
     - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but
       networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external clients
-      would be blocked. Add their addresses to the list for the port that they use
+      would be blocked. Add their addresses to the list for the port that they use, as an ipBlock.
+      Also set broker.service.externalTrafficPolicy to Local, or the brokers may see a node's
+      address in place of the client's
   {{- end }}
 {{- end -}}
 

@@ -46,6 +46,10 @@ BACKUP = "broker.persistence.restoreFrom[0].kind=a,broker.persistence.restoreFro
         (["broker.env.RABBITMQ_DEFAULT_PASS=a"], "broker.auth.existingSecret"),
         (["broker.extraConfig=default_vhost = shop"], "workerDefaults.vhost"),
         (["networkPolicy.enabled=true"], "opens that port to every address"),
+        (
+            [EXPOSED, "networkPolicy.enabled=true,workerDefaults.image.registry=example.com"],
+            "set broker.service.externalTrafficPolicy to Local",
+        ),
         (["queues.test.deadLetter.exchange=dlx"], "bind a queue to it"),
         (["queues.test.overflow=reject-publish-dlx"], "drop-head, which removes the oldest"),
         (["producer.autoscaling.type=hpa,producer.autoscaling.minReplicas=0"], "Only a consumer"),
