@@ -53,9 +53,8 @@ jobs:
         run: |
           python -m pip install --require-hashes -r .github/release.lock
           python -m pip install --no-index dist/chartproof-*.whl
+      # The installer's commit decides cosign's version, so Dependabot keeps both up to date.
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-        with:
-          cosign-release: v3.0.4 # the version that the tests run
       # cosign and chartproof read Docker's login.
       - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
         with:

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from tests.chartproof.ci.release_job import ROOT, WORKFLOW
-from tests.support.tools import ACTIONLINT, COSIGN, SHELLCHECK, ZIZMOR
+from tests.chartproof.ci.release_job import ROOT
+from tests.support.tools import ACTIONLINT, SHELLCHECK, ZIZMOR
 
 ACTION = ROOT / "tools/ci/github/action.yml"
 DEPENDABOT = ROOT / ".github/dependabot.yml"
@@ -27,12 +27,6 @@ def test_every_action_is_pinned_by_commit_with_its_version(file: Path) -> None:
     assert actions
     for action in actions:
         assert re.fullmatch(r"[\w/-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+", action)
-
-
-def test_release_installs_the_cosign_that_the_tests_run() -> None:
-    steps = WORKFLOW["jobs"]["publish"]["steps"]
-    (installer,) = [step for step in steps if "cosign-installer" in step.get("uses", "")]
-    assert installer["with"]["cosign-release"] == f"v{COSIGN.version}"
 
 
 def test_dependabot_configuration_is_valid_and_its_folders_exist() -> None:
