@@ -144,6 +144,29 @@ def test_environment_overrides_shared_values_and_set_overrides_both() -> None:
     assert values_by_case() == {"live": {"size": 6, "region": "eu", "tag": "ci"}}
 
 
+def test_environment_merges_its_maps_into_the_shared_values_and_replaces_lists() -> None:
+    files = {
+        "chartproof.yaml": "environments: {values: all.yaml}",
+        "all.yaml": "web: {image: {name: shop, tag: old}, hosts: [a, b], port: 80}",
+        "values-prod.yaml": "web: {image: {tag: new}, hosts: [c]}",
+    }
+    write(files)
+
+    web = {"image": {"name": "shop", "tag": "new"}, "hosts": ["c"], "port": 80}
+    assert values_by_case() == {"prod": {"web": web}}
+
+
+def test_charts_own_settings_replace_only_the_same_keys_of_the_repositorys() -> None:
+    repository_files = {
+        "chartproof.yaml": "environments: {files: '../../envs/*/{chart}.yaml', set: tag=shared}",
+        "envs/live/shop.yaml": "size: 6",
+    }
+    write(repository_files, Path())
+    write({"chartproof.yaml": "environments: {set: tag=own}"})
+
+    assert values_by_case() == {"live": {"size": 6, "tag": "own"}}
+
+
 @pytest.mark.parametrize("pattern", ["/etc/*", "../../../*", "*/../../../../*", "**/a", "a.yaml"])
 def test_pattern_that_leaves_the_project_or_has_no_single_star_is_refused(pattern: str) -> None:
     write({"chartproof.yaml": f"environments: {{files: '{pattern}'}}"})
