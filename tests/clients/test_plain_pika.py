@@ -161,6 +161,18 @@ def test_consumer_retries_work_that_meets_invalid_json_of_its_own(workers: Worke
     assert workers.output.count("json.decoder.JSONDecodeError") == 3
 
 
+def test_producer_sends_an_unconfirmed_order_again_after_it_reconnects(workers: Workers) -> None:
+    workers.install()
+    workers.deployment.send("DELETE", "queues", "/", "hello")
+    source = "lambda ids=iter(range(1, 1000)): {'id': next(ids)}"
+
+    start_with_function(workers, "producer", "next_order", source)
+    workers.wait_for_output("reconnecting")
+    workers.reconcile()
+
+    assert workers.take("hello")["payload"] == '{"id": 1}'
+
+
 def test_producer_waits_for_a_source_without_orders_and_accepts_a_number_as_id(
     workers: Workers,
 ) -> None:
