@@ -301,7 +301,7 @@ def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Gua
             return False
 
         with ThreadPoolExecutor() as pool:
-            rollback = pool.submit(guard, url, "4.3.6", "rollback")
+            rollback = pool.submit(guard, url, broker.version, "rollback")
             try:
                 wait_until(is_asked_to_stop)
                 assert not rollback.done()
