@@ -55,5 +55,51 @@ jobs:
           build/devcluster/helm uninstall hello --wait
           build/devcluster/helm install defaults ./chart --wait --timeout 10m
           build/devcluster/helm test defaults
+      # Retries depend on how RabbitMQ treats headers and dead letters, which a patch release can change.
+      - name: Retry a failing message, dead-letter it, and redrive it
+        run: |
+          export PATH="$PWD/build/devcluster:$PWD/.venv/bin:$PATH"
+          chart=$PWD/chart
+          consumer=deploy/defaults-rabbitmq-workers-consumer
+
+          wait_for() { # Repeats a command until its output has the text in the first argument.
+            local text=$1 output
+            shift
+            for _ in {1..30}; do
+              output=$("$@" 2>&1) || true
+              [[ $output != *"$text"* ]] || return 0
+              sleep 2
+            done
+            echo "$output"
+            echo "::error::expected '$text' in the output of: $*"
+            return 1
+          }
+
+          cd "$(mktemp -d)"
+          cat > shop.py << 'END'
+          from pathlib import Path
+
+          from rabbitmq_workers import App
+
+          app = App()
+
+
+          @app.consumer("orders", retries=2, backoff=1)
+          def book(order: dict) -> None:
+              if not Path("/tmp/repaired").exists():
+                  raise ConnectionError("the database is down")
+              print(f"booked a {order['item']}")
+          END
+          workers values shop:app > shop.yaml
+          helm upgrade defaults "$chart" -f shop.yaml --wait --timeout 10m
+
+          kubectl exec "$consumer" -- workers publish orders '{"item": "cup"}'
+          wait_for '"attempts": 3' kubectl exec "$consumer" -- workers dead show orders --json
+
+          kubectl exec "$consumer" -- touch /tmp/repaired
+          kubectl exec "$consumer" -- workers dead redrive orders
+          wait_for "booked a cup" kubectl logs "$consumer"
       - if: failure()
-        run: build/devcluster/kubectl describe pods
+        run: |
+          build/devcluster/kubectl describe pods
+          build/devcluster/kubectl logs --selector='app.kubernetes.io/component in (broker, consumer)' --prefix --tail=100
