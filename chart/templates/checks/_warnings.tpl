@@ -131,14 +131,7 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
     {{- $hasDeadLetters := or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue }}
 
     {{- range $key, $policy := $.Values.policies }}
-      {{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
-      {{- /*
-      Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
-      "|PATTERN" matches the empty string unless it fails to compile.
-      */}}
-      {{- $compiles := regexMatch (printf "|%s" .pattern) "" }}
-      {{- $mayMatch := or (regexMatch .pattern $name) (not $compiles) }}
-      {{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
+      {{- $wins := include "rabbitmq-workers.policy.wins" (dict "policy" $policy "name" $name "queue" $queue) }}
 
       {{- if and $wins $hasDeadLetters (not (hasKey .definition "dead-letter-exchange")) }}
         WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
@@ -153,6 +146,21 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
   {{- end }}
 {{- end -}}
 
+{{/*
+Prints "true" if a user's policy may replace the chart's policy for a queue.
+Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
+*/}}
+{{- define "rabbitmq-workers.policy.wins" -}}
+  {{- $isFor := include "rabbitmq-workers.policy.isFor" . -}}
+  {{- /*
+  Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
+  "|PATTERN" matches the empty string unless it fails to compile.
+  */ -}}
+  {{- $compiles := regexMatch (printf "|%s" .policy.pattern) "" -}}
+  {{- $mayMatch := or (regexMatch .policy.pattern .name) (not $compiles) -}}
+  {{- if and $isFor (gt (int .policy.priority) 0) $mayMatch }}true{{ end -}}
+{{- end -}}
+
 {{/* Warns when a handler may run for longer than RabbitMQ waits for its acknowledgement. */}}
 {{- define "rabbitmq-workers.warnings.timeouts" -}}
   {{- $config := print .Values.broker.extraConfig "\n" .Values.broker.advancedConfig }}
@@ -161,8 +169,8 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
   {{- range $name, $queue := .facts.queues }}
     {{- $isSetElsewhere := or $isInConfig (dig "arguments" "x-consumer-timeout" 0 $queue) }}
     {{- range $.Values.policies }}
-      {{- $isInPolicy := and (hasKey .definition "consumer-timeout") (regexMatch .pattern $name) }}
-      {{- $isSetElsewhere = or $isSetElsewhere $isInPolicy }}
+      {{- $wins := include "rabbitmq-workers.policy.wins" (dict "policy" . "name" $name "queue" $queue) }}
+      {{- $isSetElsewhere = or $isSetElsewhere (and $wins (hasKey .definition "consumer-timeout")) }}
     {{- end }}
     {{- $limit := $queue.consumerTimeoutSeconds | default 1800 | int }}
 
@@ -175,7 +183,7 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
         WARNING: {{ empty $own | ternary $section (print "queues." $name) }}.timeoutSeconds is
           {{ $timeout }}, but RabbitMQ takes a message of the queue {{ $name }} back after {{ $limit }}
           seconds, so a longer job never succeeds. Set queues.{{ $name }}.consumerTimeoutSeconds to
-          at least {{ mul 2 $timeout | add 300 }}.
+          at least {{ mul 2 $timeout | add 300 }}, or more if you set prefetch or use batches.
       {{- end }}
     {{- end }}
   {{- end }}

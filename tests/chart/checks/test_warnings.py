@@ -139,6 +139,10 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
         (["workerDefaults.timeoutSeconds=2700"], "workerDefaults.timeoutSeconds is 2700"),
         (["queues.test.timeoutSeconds=2700"], "queues.test.timeoutSeconds is 2700"),
         ([LONG_JOB, "queues.test.consumerTimeoutSeconds=2000"], "after 2000 seconds"),
+        (
+            [LONG_JOB, "policies.all.pattern=.*,policies.all.definition.consumer-timeout=9000000"],
+            "or more if you set prefetch",
+        ),
         ([LONG_JOB, "broker.extraConfig=# consumer_timeout = 9000000"], "after 1800 seconds"),
         (
             [LONG_JOB, "consumer.queues={test,mails}", "queues.test.consumerTimeoutSeconds=5700"],
