@@ -260,6 +260,11 @@ def test_cert_manager_is_asked_once_for_the_server_name(render: Render, extra: l
     assert names.count("mq.example.com") == 1
 
 
+def test_server_name_with_a_port_is_refused_with_what_to_write(render: Render) -> None:
+    with pytest.raises(ValuesError, match=r"serverName: .*without a scheme or a port"):
+        render(tls(serverName="mq.example.com:5671"))
+
+
 def test_generated_certificate_is_valid_for_no_other_name(render: Render, tmp_path: Path) -> None:
     made = secret(render(tls()), "broker-tls")
     with pytest.raises(ssl.SSLCertVerificationError, match="not valid for"):
