@@ -708,7 +708,9 @@ workerDefaults:
   # -- How many seconds a stopping pod has to finish its messages before it is killed. Allow more
   # time than your slowest message takes.
   terminationGracePeriodSeconds: 30
-  # -- Sidecar containers. In a Job they run as native sidecars, which stop when the worker ends.
+  # -- Sidecar containers. In a Job they run as native sidecars, which stop when the worker ends. In
+  # a Deployment they get the signal to stop together with the worker. So put a database proxy that
+  # must outlive the worker in `extraInitContainers`, with `restartPolicy: Always`.
   # Helm evaluates templates in them, so escape each expression that is meant for another program,
   # such as Vault Agent: ``{{`{{ with secret "db" }}`}}``.
   extraContainers: []
