@@ -54,6 +54,7 @@ INVALID_VALUES = [
     ("MQ_BATCH_WAIT", "0", "It should be greater than 0."),
     ("MQ_TIMEOUT", "0", "It should be greater than 0."),
     ("MQ_CONNECT_TIMEOUT", "0", "It should be greater than 0."),
+    ("MQ_HEARTBEAT", "0", "It should be greater than or equal to 1."),
     ("MQ_RECONNECT_WAIT", "inf", "It should be a finite number."),
     ("MQ_RETRIES", "-2", "It should be greater than or equal to -1."),
     (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import socket
 import struct
 from collections.abc import Iterator
@@ -13,6 +14,9 @@ from time import sleep
 CHUNK = 65536
 RESET = struct.pack("ii", 1, 0)
 """The SO_LINGER value that makes `close` send a TCP reset."""
+SO_ATTACH_FILTER = 26
+DROP_ALL = struct.pack("HBBI", 6, 0, 0, 0)
+"""A socket filter of one instruction, "return 0". See `man 7 socket`."""
 
 
 @dataclass
@@ -42,6 +46,7 @@ class FaultProxy:
         self._lock = Lock()
         self._ends: list[socket.socket] = []
         self._lost: set[socket.socket] = set()
+        self._unplugged: set[socket.socket] = set()
         self.hung_up = Event()
         """Set when a peer closes a connection that `silence` has affected."""
         self._server: socket.socket | None = None
@@ -76,6 +81,15 @@ class FaultProxy:
         """Discard all traffic on the open connections. Later connections work normally."""
         with self._lock:
             self._lost |= set(self._ends)
+
+    def unplug(self) -> None:
+        """Like `silence`, but not even the kernel answers, as if the broker's node were lost."""
+        self.silence()
+        with self._lock:
+            self._unplugged |= set(self._ends)
+            for end in self._ends:
+                with suppress(OSError):  # An earlier connection has ended.
+                    drop_packets(end)
 
     @contextmanager
     def black_hole(self, *directions: Direction) -> Iterator[None]:
@@ -144,8 +158,16 @@ class FaultProxy:
                 return
         except OSError:
             pass
-        for end in (source, sink):
-            _reset(end)
+        if source not in self._unplugged:
+            for end in (source, sink):
+                _reset(end)
+
+
+def drop_packets(end: socket.socket) -> None:
+    """Make Linux drop every packet that arrives at a socket, so that its peer has to retransmit."""
+    program = ctypes.create_string_buffer(DROP_ALL)
+    instructions = struct.pack("HP", 1, ctypes.addressof(program))
+    end.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, instructions)
 
 
 def _reset(end: socket.socket) -> None:

@@ -17,7 +17,7 @@ from pika.channel import Channel
 from pika.exceptions import ConnectionClosedByClient
 
 from rabbitmq_workers.address import Host
-from rabbitmq_workers.amqp import failures
+from rabbitmq_workers.amqp import failures, tcp
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.loop import SessionLoop
 from rabbitmq_workers.settings import ConnectionSettings
@@ -31,6 +31,11 @@ LINGER = 0.5
 """Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
 ADDRESSES_TO_TRY = 3
 """The connect timeout is divided so that this many IP addresses of one host can be tried."""
+ELECTION_SECONDS = 10
+"""How long the brokers need to replace a lost leader.
+
+A worker that reconnects sooner may be sent to the lost leader, and then waits up to a minute.
+"""
 
 
 class SessionListener:
@@ -94,6 +99,8 @@ class Session:
         self._connect_timeout = settings.connect_timeout
         self._stage = "the connection"
         """What the broker has to answer next, for logs."""
+        self._silence_limit = max(settings.heartbeat, ELECTION_SECONDS)
+        self._answered_at = monotonic()
 
         parameters = connection_parameters(settings, host)
         self._loop = loop or SessionLoop()
@@ -223,8 +230,21 @@ class Session:
         self._loop.call_later(within, partial(_abort, self._connection))
 
     def _tick(self, on_tick: Callable[[Session], None]) -> None:
+        self._close_if_node_is_lost()
         on_tick(self)
         self._loop.call_later(TICK, partial(self._tick, on_tick))
+
+    def _close_if_node_is_lost(self) -> None:
+        """Give up on a peer that ignores retransmissions. pika takes up to three times as long."""
+        unanswered = tcp.unanswered_seconds(_socket(self._connection))
+        if not unanswered:
+            self._answered_at = monotonic()
+        elif min(unanswered, monotonic() - self._answered_at) > self._silence_limit:
+            text = (
+                f"{failures.name_broker(self.broker)} has answered no TCP packet for"
+                f" {self._silence_limit} s. Its node may be down, or cut off from the network."
+            )
+            self.close(ConnectionFailure("heartbeat", text), within=0.0)
 
 
 def connection_parameters(settings: ConnectionSettings, host: Host) -> pika.ConnectionParameters:
@@ -247,6 +267,11 @@ def connection_parameters(settings: ConnectionSettings, host: Host) -> pika.Conn
         ssl_options=ssl_options,
         client_properties={"connection_name": socket.gethostname(), "product": "workers"},
     )
+
+
+def _socket(connection: SelectConnection) -> socket.socket | None:
+    """Return the connection's socket, if it has one. pika has no public way to get it."""
+    return getattr(connection._transport, "_sock", None)  # noqa: SLF001
 
 
 def _abort(connection: SelectConnection) -> None:

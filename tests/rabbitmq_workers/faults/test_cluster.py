@@ -71,6 +71,21 @@ def test_a_broker_with_a_producer_is_partitioned_from_its_peers(
     flow.stop_and_verify()
 
 
+def test_workers_notice_a_lost_node_before_pika_does(flow: Flow, brokers: BrokerCluster) -> None:
+    member = brokers.members[0]
+    flow.settings |= {"url": member.url(), "heartbeat": 10, "confirm_timeout": 30}
+    asynchronous = flow.consume(handler="trial:nothing_async")
+    workers = [asynchronous, *flow.start()]
+    asynchronous.wait_for("handled")
+
+    with brokers.namespaces.pulled(member.name, "clients"):
+        for worker in workers:
+            assert "answered no TCP packet for 10 s" in worker.wait_for("disconnected")["detail"]
+
+    flow.wait_for_recovery(within=ELECTED_WITHIN)
+    flow.stop_and_verify()
+
+
 def test_workers_are_cut_off_from_their_broker(flow: Flow, brokers: BrokerCluster) -> None:
     producer, consumer = flow.start()
     for worker in (producer, consumer):
