@@ -15,6 +15,11 @@ from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import ConnectionSettings
 
+SLOW_ATTEMPT = 1.0
+"""An unanswered attempt that took this many seconds needs no backoff: it has waited already."""
+MAX_SKIPPED_BACKOFFS = 15
+"""Enough for the 50 s in which a Service still uses a lost node. More would only fill the log."""
+
 
 @dataclass
 class Backoff:
@@ -28,11 +33,17 @@ class Backoff:
     stable: float = 10.0
     draw: Callable[[float, float], float] = SystemRandom().uniform
     _ceiling: float = field(init=False, default=0.0)
+    _skipped: int = field(init=False, default=0)
 
-    def delay(self, lasted: float = 0.0) -> float:
+    def delay(self, lasted: float = 0.0, *, has_waited: bool = False) -> float:
         """Return the seconds to wait after a connection that stayed up for `lasted` seconds."""
         if lasted >= self.stable:
             self._ceiling = 0.0
+            self._skipped = 0
+        if has_waited and self._skipped < MAX_SKIPPED_BACKOFFS:
+            self._skipped += 1
+            return 0.0
+
         self._ceiling = min(self.cap, self._ceiling * 2 or self.base)
         return self.draw(0.0, self._ceiling)
 
@@ -100,6 +111,7 @@ def reconnect(
 
     while True:
         lasted = None
+        started = monotonic()
         failure: ConnectionFailure | None
         try:
             settings = load_settings()
@@ -112,7 +124,6 @@ def reconnect(
         except OSError as error:
             failure = failures.classify(error, broker or "")
         else:
-            started = monotonic()
             failure = session.run(on_tick)
             if session.begun:
                 hosts.reset()
@@ -120,5 +131,6 @@ def reconnect(
 
         delay = 0.0
         if failure and hosts.is_exhausted:
-            delay = backoff.delay(lasted or 0.0)
+            has_waited = failure.is_unanswered and monotonic() - started >= SLOW_ATTEMPT
+            delay = backoff.delay(lasted or 0.0, has_waited=has_waited)
         yield Disconnect(failure, broker, lasted, delay)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import re
 import ssl
 from dataclasses import dataclass, replace
@@ -31,6 +32,8 @@ class ConnectionFailure:
     text: str
     """Full sentences for the user."""
     reconnect: Reconnect = Reconnect.ALWAYS
+    is_unanswered: bool = False
+    """True if the host didn't answer the attempt to connect, not even with a refusal."""
 
 
 MISCONFIGURED = "misconfigured"
@@ -111,7 +114,9 @@ def classify(error: BaseException, broker: str = "") -> ConnectionFailure:
         ("unreachable", Reconnect.ALWAYS),
     )
     text = EXPLANATIONS[reason].format(broker=broker.removesuffix("/"), cause=text)
-    return ConnectionFailure(reason, text, reconnect)
+    has_no_route = isinstance(cause, OSError) and cause.errno == errno.EHOSTUNREACH
+    is_unanswered = has_no_route or isinstance(cause, TimeoutError)
+    return ConnectionFailure(reason, text, reconnect, is_unanswered)
 
 
 def name_broker(broker: str) -> str:

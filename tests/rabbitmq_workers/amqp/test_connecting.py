@@ -10,6 +10,7 @@ from threading import Thread
 import pytest
 
 from devcluster.host.forward import free_ports
+from rabbitmq_workers.amqp.connection import reconnect
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
@@ -19,7 +20,7 @@ from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
-from tests.support.fault_proxy import RESET, FaultProxy
+from tests.support.fault_proxy import RESET, FaultProxy, drop_packets
 from tests.support.harness import WorkerHarness
 
 TIMEOUT = 0.5
@@ -127,6 +128,16 @@ def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float
     assert failure is not None
     assert failure.reason in {"connect_timeout", "unreachable"}
     assert max(timers) <= TIMEOUT
+
+
+def test_host_that_drops_packets_is_tried_again_without_backoff() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        drop_packets(server)
+        url = f"amqp://guest:guest@127.0.0.1:{server.getsockname()[1]}"
+        configured = settings(url, connect_timeout=3.3)
+        disconnect = next(reconnect(Waiter("queue"), lambda: configured, lambda _session: None, 30))
+    assert disconnect.failure
+    assert (disconnect.failure.reason, disconnect.delay) == ("unreachable", 0)
 
 
 def test_connect_timeout_does_not_close_established_session() -> None:
