@@ -236,14 +236,17 @@ class Session:
 
     def _close_if_node_is_lost(self) -> None:
         """Give up on a peer that ignores retransmissions. pika takes up to three times as long."""
-        unanswered = tcp.unanswered_seconds(_socket(self._connection))
-        if not unanswered:
+        tcp_socket = _socket(self._connection)
+        unanswered = tcp.unanswered_seconds(tcp_socket)
+        if not (tcp_socket and unanswered):
             self._answered_at = monotonic()
         elif min(unanswered, monotonic() - self._answered_at) > self._silence_limit:
             text = (
                 f"{failures.name_broker(self.broker)} has answered no TCP packet for"
                 f" {self._silence_limit} s. Its node may be down, or cut off from the network."
             )
+            # If the node came back, old messages would arrive after the next session's messages.
+            tcp.discard_on_close(tcp_socket)
             self.close(ConnectionFailure("heartbeat", text), within=0.0)
 
 

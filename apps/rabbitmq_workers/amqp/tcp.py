@@ -23,3 +23,8 @@ def unanswered_seconds(tcp_socket: socket.socket | None) -> float:
     except (OSError, struct.error):  # A sandbox may imitate Linux without TCP_INFO.
         return 0.0
     return min(data_age_ms, ack_age_ms) / 1000 if retransmits else 0.0
+
+
+def discard_on_close(tcp_socket: socket.socket) -> None:
+    """Make `close` drop the unsent data, which the kernel would otherwise keep retransmitting."""
+    tcp_socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import errno
+import re
 import socket
 import sys
 from collections.abc import Callable
 from contextlib import closing
+from pathlib import Path
 from time import sleep
 
 import pytest
@@ -99,6 +101,20 @@ def test_session_with_a_lost_node_ends_and_says_why() -> None:
     assert failure
     assert (failure.reason, failure.reconnect) == ("heartbeat", Reconnect.ALWAYS)
     assert "answered no TCP packet for 1 s." in failure.text
+
+
+@pytest.mark.usefixtures("no_election")
+def test_session_with_a_lost_node_leaves_no_socket_that_could_send_old_messages() -> None:
+    ports = []
+
+    def remember_and_vanish(peer: Conversation) -> None:
+        ports.append((peer.client.getpeername()[1], peer.client.getsockname()[1]))
+        lost(peer)
+
+    assert run_session(remember_and_vanish, Writer(seconds=30))
+
+    ((local, remote),) = ports
+    assert not re.search(rf":{local:04X} \w+:{remote:04X} ", Path("/proc/net/tcp").read_text())
 
 
 def test_session_with_a_short_heartbeat_still_waits_for_the_election() -> None:
