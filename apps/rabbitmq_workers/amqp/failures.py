@@ -113,10 +113,12 @@ def classify(error: BaseException, broker: str = "") -> ConnectionFailure:
         ((reason, reconnect) for kind, reason, reconnect in REASONS if isinstance(cause, kind)),
         ("unreachable", Reconnect.ALWAYS),
     )
-    text = EXPLANATIONS[reason].format(broker=broker.removesuffix("/"), cause=text)
     has_no_route = isinstance(cause, OSError) and cause.errno == errno.EHOSTUNREACH
-    is_unanswered = has_no_route or isinstance(cause, TimeoutError)
-    return ConnectionFailure(reason, text, reconnect, is_unanswered)
+    is_timeout = isinstance(cause, TimeoutError)
+    if is_timeout:  # pika's text is a dump of the socket's address.
+        text = "no answer, as from a lost node or a firewall"
+    text = EXPLANATIONS[reason].format(broker=broker.removesuffix("/"), cause=text)
+    return ConnectionFailure(reason, text, reconnect, is_unanswered=has_no_route or is_timeout)
 
 
 def name_broker(broker: str) -> str:

@@ -74,7 +74,7 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
             exceptions.ProbableAccessDeniedError(SHUT_DOWN),
             ConnectionFailure("connection_lost", SHUT_DOWN, Reconnect.ALWAYS),
         ),
-        (TimeoutError(), ConnectionFailure("unreachable", "TimeoutError")),
+        (ConnectionError(), ConnectionFailure("unreachable", "ConnectionError")),
     ],
 )
 def test_error_is_classified_by_reason_and_retryability_and_names_the_broker(
@@ -95,3 +95,11 @@ def test_pika_wrapper_exceptions_are_unwrapped() -> None:
 
     assert failure.reason == "unreachable"
     assert failure.text.startswith("Can't reach the broker at rabbit:5672/shop: no one listens. ")
+
+
+def test_unanswered_attempt_names_the_network_and_not_pikas_address_record() -> None:
+    error = TimeoutError("TCP connection attempt timed out: 'mq'/(<AddressFamily.AF_INET: 2>, 6)")
+
+    assert classify(error, "mq:5672/").text.startswith(
+        "Can't reach the broker at mq:5672: no answer, as from a lost node or a firewall. Check"
+    )
