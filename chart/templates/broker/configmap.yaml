@@ -118,6 +118,8 @@ data:
     cluster_name = {{ .facts.fullname }}
     cluster_formation.peer_discovery_backend = k8s
     cluster_formation.k8s.seed_node = $(SEED_NODE)
+    # Seconds until a silent broker counts as down. Until then, a client may wait for that broker.
+    net_ticktime = 15
   30-memory.conf: |
     {{- with .facts.memory }}
     vm_memory_high_watermark.absolute = {{ .watermark }}

@@ -17,7 +17,7 @@ from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")
 COOKIE = "one cookie for all three"
-# Erlang's net_ticktime: about how long a dead node goes unnoticed. The default is 60 seconds.
+# Erlang's net_ticktime: about how long a dead node goes unnoticed. The chart sets 15 seconds.
 NET_TICK_SECONDS = 8
 ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {NET_TICK_SECONDS}"
 POLL_SECONDS = 0.2
