@@ -1,5 +1,6 @@
 # Runs the cluster tests on kind, with the official images.
-# This job has never run, so no release waits for it. Once it has passed, call it from release.yaml, like ci.yaml.
+# This job has never run, so no release waits for it. Once it has passed, add `workflow_call:` to the
+# triggers below. Then call it from a second job in release.yaml, like ci.yaml, and add that job to `needs` of `publish`.
 name: kind
 on:
   push:
