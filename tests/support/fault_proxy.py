@@ -164,7 +164,10 @@ class FaultProxy:
 
 
 def drop_packets(end: socket.socket) -> None:
-    """Make Linux drop every packet that arrives at a socket, so that its peer has to retransmit."""
+    """Make Linux drop every packet that arrives at a socket, so that its peer has to retransmit.
+
+    Mark the test with `needs("socket-filter")`.
+    """
     program = ctypes.create_string_buffer(DROP_ALL)
     instructions = struct.pack("HP", 1, ctypes.addressof(program))
     end.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, instructions)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import socket
 import subprocess
 import sys
 from collections.abc import Callable, Mapping
@@ -20,6 +21,7 @@ from devcluster.engines import docker
 from devcluster.engines.node.check import machine_problem, namespaces_problem
 from devcluster.host.broker import NEWEST_ON_CONDA_FORGE, install_newest
 from devcluster.host.debian import packages_problem
+from tests.support.fault_proxy import drop_packets
 
 REQUIRE = "CHARTPROOF_REQUIRE"
 
@@ -85,6 +87,16 @@ def missing_namespaces() -> str | None:
     return f"it {problem.reason}" if problem else None
 
 
+def missing_socket_filter() -> str | None:
+    """Return why `drop_packets` cannot work, or None. Only newer kernels ask for a privilege."""
+    with socket.socket() as probe:
+        try:
+            drop_packets(probe)
+        except OSError:
+            return "it needs Linux and CAP_NET_ADMIN to drop the packets of a TCP socket"
+    return None
+
+
 def uses_kind() -> bool:
     """Return whether TEST_ENGINE selects kind. Raises UsageError for an unknown engine."""
     engine = os.environ.get("TEST_ENGINE") or "node"
@@ -119,6 +131,7 @@ def missing_rabbitmq_4_3() -> str | None:
 NEEDS: Mapping[str, Callable[[], str | None]] = {
     "root": missing_root,
     "namespaces": missing_namespaces,
+    "socket-filter": missing_socket_filter,
     "debian": missing_debian,
     "cluster": missing_cluster,
     "node-engine": missing_node_engine,

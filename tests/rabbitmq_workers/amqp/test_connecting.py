@@ -130,6 +130,7 @@ def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float
     assert max(timers) <= TIMEOUT
 
 
+@pytest.mark.needs("socket-filter")
 def test_host_that_drops_packets_is_tried_again_without_backoff() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         drop_packets(server)

@@ -94,6 +94,7 @@ def run_session(
         return session.run(lambda _session: None)
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 def test_session_with_a_lost_node_ends_and_says_why() -> None:
     failure = run_session(lost, Writer(seconds=30))
@@ -103,6 +104,7 @@ def test_session_with_a_lost_node_ends_and_says_why() -> None:
     assert "answered no TCP packet for 1 s." in failure.text
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 def test_session_with_a_lost_node_leaves_no_socket_that_could_send_old_messages() -> None:
     ports = []
@@ -117,15 +119,18 @@ def test_session_with_a_lost_node_leaves_no_socket_that_could_send_old_messages(
     assert not re.search(rf":{local:04X} \w+:{remote:04X} ", Path("/proc/net/tcp").read_text())
 
 
+@pytest.mark.needs("socket-filter")
 def test_session_with_a_short_heartbeat_still_waits_for_the_election() -> None:
     assert run_session(lost, Writer()) is None
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 def test_session_with_a_long_heartbeat_waits_that_long() -> None:
     assert run_session(lost, Writer(), heartbeat=600) is None
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 def test_idle_session_counts_from_its_first_retransmission() -> None:
     # The first packet that the node misses is a heartbeat after 1 s, so the limit ends after 3 s.
@@ -137,11 +142,13 @@ def test_session_with_a_full_send_buffer_stays_open() -> None:
     assert run_session(frozen, Writer(MORE_THAN_THE_BUFFERS, pause=60)) is None
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 def test_session_that_retransmits_but_hears_the_broker_stays_open() -> None:
     assert run_session(only_sending, Writer()) is None
 
 
+@pytest.mark.needs("socket-filter")
 @pytest.mark.usefixtures("no_election")
 @pytest.mark.parametrize("platform", ["darwin", "linux"])
 def test_session_without_tcp_info_is_left_to_the_heartbeats(
@@ -164,7 +171,7 @@ def test_session_without_tcp_info_is_left_to_the_heartbeats(
     assert run_session(lost, Writer(seconds=0.3)) is None
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "socket-filter")
 @pytest.mark.usefixtures("no_election")
 @pytest.mark.parametrize("is_async", [False, True])
 def test_publish_over_tls_to_a_lost_node_is_confirmed_on_a_new_connection(
