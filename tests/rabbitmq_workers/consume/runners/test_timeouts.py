@@ -74,11 +74,14 @@ def test_handler_timeout_is_not_caught_by_except_exception(deadline: Deadline) -
 def test_handler_that_suppresses_timeout_succeeds(
     deadline: Deadline,
 ) -> None:
-    def swallow(_message: object) -> None:
-        with suppress(HandlerTimeout):
+    def swallow(_message: object) -> str:
+        try:
             spin(30)
+        except HandlerTimeout:
+            return "interrupted"
+        return "finished"
 
-    deadline.limit(swallow, SECONDS)(None)
+    assert deadline.limit(swallow, SECONDS)(None) == "interrupted"
 
 
 def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
