@@ -30,7 +30,7 @@ from tests.cluster.support.releases import (
 )
 from tests.support.tools import HELM3
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm3")]
 
 EVERYTHING = "everything"
 WAIT_OPTIONS = ("--wait", "--timeout", "15m")

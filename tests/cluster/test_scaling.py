@@ -195,6 +195,7 @@ print(confirmed)
 """
 
 
+@pytest.mark.extended
 @pytest.mark.needs("node-engine")  # kind's volumes can't be cloned.
 def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_memory_limit(
     client: ScalingClient, tmp_path: Path

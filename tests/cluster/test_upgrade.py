@@ -206,6 +206,7 @@ def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None
     assert "The brokers and queues are healthy" in report
 
 
+@pytest.mark.extended
 def test_workers_of_an_external_broker_upgrade_and_roll_back_without_loss(
     upgraded: Target, external: Target, earlier_chart: Path
 ) -> None:
