@@ -14,7 +14,7 @@ from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.handlers import HandlerSpec, Lifespan, MessageContext
 from rabbitmq_workers.options import (
     ASYNC_CONCURRENCY,
-    PERIODIC_TIMEOUT,
+    DEFAULT_TIMEOUT,
     ConsumerOptions,
     QueueOptions,
     check_conflicts,
@@ -82,7 +82,7 @@ class ConsumerSpec:
 
     @property
     def longest_timeout(self) -> float | None:
-        """The longest handler timeout in seconds, or None. Call `resolve` first."""
+        """The longest timeout in the handlers' options, or None. Call `resolve` first."""
         timeouts = [handler.options["timeout"] for handler in self.handlers]
         return max(filter(None, timeouts), default=None)
 
@@ -124,7 +124,7 @@ class ConsumerSpec:
             own = resolve(worker, handler.options, entry)
             own["single_active_consumer"] = options["single_active_consumer"]
             if handler.is_periodic:
-                own["timeout"] = own["timeout"] or PERIODIC_TIMEOUT
+                own["timeout"] = own["timeout"] or DEFAULT_TIMEOUT
             resolved.append(handler.with_options(own))
         spec = replace(self, handlers=tuple(resolved))
 

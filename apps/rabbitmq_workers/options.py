@@ -30,8 +30,11 @@ DEFAULT_CONSUMER_TIMEOUT = 1800
 """Seconds after which RabbitMQ takes an unacknowledged message back."""
 SETTLE_SECONDS = 300
 """The part of the consumer timeout reserved for stopping an overdue handler and retrying it."""
-PERIODIC_TIMEOUT = DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS
-"""Seconds for a periodic handler without a timeout: one hung run must not block all later ones."""
+DEFAULT_TIMEOUT = DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS
+"""Seconds for a handler that sets no timeout: one hung call must not block all later ones.
+
+The runners apply it. As the option's default, it would lower every queue's default prefetch to 1.
+"""
 
 
 def parse_backoff(given: object) -> tuple[float, ...]:
@@ -59,8 +62,8 @@ class HandlerOptions(TypedDict, total=False):
     """The options that each handler of a queue can set for itself. Times are in seconds."""
 
     timeout: Annotated[Seconds | None, Field(default=None)]
-    """Seconds after which a call is interrupted, and its message fails. Default: no limit, or 25
-    minutes for a periodic handler."""
+    """Seconds after which a call is interrupted, and its message fails. Default: 1500, which is
+    25 minutes."""
 
     retries: Annotated[int, Field(default=10, ge=-1)]
     """How many times to retry a failed message before it becomes a dead letter. -1 means no
@@ -82,7 +85,7 @@ class ConsumerOptions(HandlerOptions, total=False):
 
     prefetch: Annotated[int, Field(ge=1, le=LARGEST_PREFETCH)]
     """How many unacknowledged messages the worker holds for a queue. Default: 4 x concurrency, or
-    2 x concurrency x batch for batches. The default is lower if a timeout is over 5 minutes."""
+    2 x concurrency x batch for batches. Setting a timeout of over 5 minutes lowers the default."""
 
     batch: Annotated[int, Field(ge=1)]
     """The most messages in one batch, for a handler that takes a list. Default: 50, or half of the

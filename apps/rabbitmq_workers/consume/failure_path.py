@@ -34,9 +34,9 @@ KEEP_SECONDS = 600
 """The wait before another attempt, when a handler of NAME.dead rejects or has no retry left."""
 CONSUMER_TIMED_OUT = (
     "The broker took the message back, probably because this worker held it for longer than the"
-    " queue's consumer timeout. Give the handler a timeout, and then apply the output of"
-    " `workers values` or `workers definitions` again, which raises the consumer timeout to match."
-    " If the message was waiting behind other messages, lower MQ_PREFETCH instead."
+    " queue's consumer timeout. If the message was waiting behind slow messages, lower MQ_PREFETCH."
+    " If the job itself takes that long, set the handler's timeout in your code. Then apply the"
+    " output of `workers values` or `workers definitions` again, which raises the consumer timeout."
 )
 MAX_LOST_CALLS = 6
 """The failed deliveries that end a periodic run that has waited, like a delivery limit of 5."""

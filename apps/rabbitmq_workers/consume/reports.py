@@ -133,7 +133,7 @@ class Reporter:
     def report_overdue(self, messages: list[Message], error: BaseException) -> None:
         """Warn that a call has outlasted its timeout. The error's traceback says where it is."""
         shown = error if self.allow_traceback(describe(error, self._package).cause, None) else None
-        detail = f"{error} It was interrupted, but it is still running."
+        detail = f"{error} The handler was interrupted, but it is still running."
         logs.event("overdue", logging.WARNING, shown, **self._call_fields(messages), detail=detail)
 
     def _call_fields(self, messages: list[Message]) -> dict[str, Any]:

@@ -15,7 +15,7 @@ from typing import Self
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.runners.event_loop import CLEANUP_SECONDS, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Call, Invocation
-from rabbitmq_workers.consume.runners.timeouts import Deadline
+from rabbitmq_workers.consume.runners.timeouts import Deadline, Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Message, Result
 
@@ -36,6 +36,17 @@ class BorrowedLoop(EventLoop):
 
     def close(self, seconds: float = CLEANUP_SECONDS) -> None:
         """Leave the loop and its tasks to their owner."""
+
+
+class TimedWatch(Watch):
+    """Cancels its own task at the timeout, since a test has no runner that would."""
+
+    def start(self, task: asyncio.Task[object] | None = None) -> None:
+        """Start the timeout, and set a timer if the call runs in a task."""
+        super().start(task)
+        if task:
+            timer = task.get_loop().call_later(self.timeout, self.cancel_task)
+            task.add_done_callback(lambda _task: timer.cancel())
 
 
 class Caller:
@@ -84,10 +95,16 @@ class Caller:
 
     def call(self, invocation: Invocation, messages: list[Message], is_async: bool) -> Failures:
         """Run a handler to its end. Raises TimeoutError, or any error not in HANDLER_ERRORS."""
+        watch = TimedWatch(invocation.timeout, invocation.name)
         context = self._context.copy()
+        context.run(current_watch.set, watch)
         context.run(is_in_handler.set, True)
         run = self._run_on_loop if is_async else self._run_here
-        failures = context.run(run, invocation, messages)
+
+        try:
+            failures = context.run(run, invocation, messages)
+        finally:
+            watch.stop()
 
         if self._has_ended:
             raise asyncio.CancelledError
@@ -105,8 +122,7 @@ class Caller:
             self._error = error
 
     def _run_here(self, invocation: Invocation, messages: list[Message]) -> Failures:
-        own_timeout = invocation.timeout or inf
-        seconds = min(own_timeout, self._timeout)
+        seconds = min(invocation.timeout, self._timeout)
         deadline = Deadline()
 
         def invoke(call: Call) -> object:
@@ -120,7 +136,7 @@ class Caller:
 
         failures = invocation.run(deadline.limit(invoke, seconds), messages)
         for failure in failures.values():
-            if failure.result is Result.TIMEOUT and seconds < own_timeout:
+            if failure.result is Result.TIMEOUT and seconds < invocation.timeout:
                 raise self._timeout_error(invocation) from failure.error
         return failures
 

@@ -9,7 +9,8 @@ import pytest
 
 from rabbitmq_workers import Message, Retry
 from rabbitmq_workers.consume.reports import Reporter, describe
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.consume.runners.event_loop import finish_in_time
+from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.options import resolve
 from rabbitmq_workers.settings import ConsumerSettings
@@ -63,7 +64,10 @@ def test_timeout_of_async_handler_names_the_line_that_waited() -> None:
         await asyncio.sleep(60)
 
     async def run() -> None:
-        await Awaiter(EventLoop(), 0.01).complete(handle())
+        watch = Watch(0.01, "handle")
+        current_watch.set(watch)
+        asyncio.get_running_loop().call_later(watch.timeout, watch.cancel_task)
+        await finish_in_time(handle())
 
     with pytest.raises(HandlerTimeout) as caught:
         asyncio.run(run())

@@ -56,6 +56,19 @@ def test_timeout_interrupts_a_handler_in_the_thread_of_the_test() -> None:
     assert [type(attempt.error) for attempt in result.attempts] == [HandlerTimeout] * 2
 
 
+async def hang(_message: Message) -> None:
+    await asyncio.Event().wait()
+
+
+@pytest.mark.parametrize("is_wrapped", [False, True], ids=["async", "behind a regular function"])
+def test_timeout_cancels_an_async_handler(is_wrapped: bool) -> None:
+    def wrapper(message: Message) -> object:
+        return hang(message)
+
+    [result] = deliver(wrapper if is_wrapped else hang, ["one"], timeout=0.05, retries=0).results
+    assert [type(attempt.error) for attempt in result.attempts] == [HandlerTimeout]
+
+
 def test_endless_handler_gives_the_thread_back_and_the_broker_goes_on() -> None:
     with MemoryBroker({"spin": spin, "fine": lambda _: None}, timeout=2) as broker:
         with pytest.raises(TimeoutError, match="'spin' didn't return within 2 s"):

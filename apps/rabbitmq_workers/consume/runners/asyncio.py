@@ -56,15 +56,6 @@ class AsyncRunner(Runner):
     def _needs_event_loop(self, job: Job) -> bool:  # noqa: ARG002 (every async job needs the loop)
         return True
 
-    def _ages_of_live_jobs(self) -> list[float]:
-        invocations = self.dispatcher.invocations.values()
-        has_no_timeout = any(each.timeout is None for each in invocations)
-        if has_no_timeout and self._loop.is_blocked():
-            # A handler without a timeout may be blocking the loop forever, so a restart must not
-            # wait for these jobs.
-            return []
-        return super()._ages_of_live_jobs()
-
     def _cancel_tasks(self) -> None:
         for task in self._tasks:
             task.cancel()

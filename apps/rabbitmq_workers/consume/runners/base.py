@@ -61,7 +61,7 @@ class Runner(ABC):
         """Each job runs in a copy of these context variables."""
         self._settings = settings
         self._loop = loop
-        self._longest_timeout = spec.longest_timeout
+        self._longest_timeout = max(each.timeout for each in self.dispatcher.invocations.values())
 
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by `id(job)`."""
@@ -146,7 +146,7 @@ class Runner(ABC):
         return collected
 
     def tick(self) -> None:
-        """Log the jobs that outlast their timeout, and give up on those that are stuck."""
+        """Cancel and log the jobs that outlast their timeout. Give up on those that are stuck."""
         if not self._watches:
             return
 
@@ -155,6 +155,7 @@ class Runner(ABC):
             if key not in self._jobs or watch.overdue_seconds < 0:
                 continue
 
+            watch.cancel_task()
             if watch.task and blocker not in (None, watch):
                 watch.renew_grace()
             else:
@@ -168,13 +169,11 @@ class Runner(ABC):
         """Wait for the handlers to stop after `close`. Raises like `RunningLifespan.stop`."""
 
     def _begin(self, job: Job) -> Route:
-        """Choose a job's handler, and set `current_watch` if that handler has a timeout."""
+        """Choose a job's handler, and set `current_watch`."""
         route = self.dispatcher.route([delivery.message for delivery in job])
 
-        timeout = route.invocation.timeout
-        if timeout is not None:
-            watch = self._watches[id(job)] = Watch(timeout, route.invocation.name)
-            current_watch.set(watch)
+        watch = self._watches[id(job)] = Watch(route.invocation.timeout, route.invocation.name)
+        current_watch.set(watch)
         return route
 
     def _handle_overdue(self, job: Job, watch: Watch) -> None:
@@ -215,7 +214,7 @@ class Runner(ABC):
 
     def _ages_of_live_jobs(self) -> list[float]:
         now = monotonic()
-        max_wait = (self._longest_timeout or 0) + MAX_RESTART_WAIT_SECONDS
+        max_wait = self._longest_timeout + MAX_RESTART_WAIT_SECONDS
         ages = (now - submitted_at for submitted_at in self._submitted_at.copy().values())
         return [age for age in ages if age < max_wait]
 
@@ -251,8 +250,7 @@ class Runner(ABC):
         """End a job, in its own thread or task."""
         if failures:
             failures = release(failures)
-        if watch := self._watches.pop(id(job), None):
-            watch.stop()
+        self._watches.pop(id(job)).stop()
 
         reporter = route.invocation.reporter
         if reporter.logs_success:

@@ -45,6 +45,23 @@ async def finish(returned: object) -> None:
         _check_finished(returned)
 
 
+async def finish_in_time(returned: object) -> None:
+    """Like `finish`, but let `current_watch` cancel the wait, which then raises HandlerTimeout."""
+    watch = current_watch.get()
+    watch.start(asyncio.current_task())
+
+    try:
+        await finish(returned)
+    except BaseException as error:
+        if not watch.has_cancelled_task:
+            raise
+
+        # The CancelledError shows where the handler was, even if its cleanup has failed since.
+        candidates = (error, error.__context__)
+        cancellations = (each for each in candidates if isinstance(each, asyncio.CancelledError))
+        raise timeout_error(watch.timeout, next(cancellations, error)) from None
+
+
 def _check_finished(result: object) -> None:
     """Raise a returned Retry or Reject, or TypeError for unfinished work, to prevent the ack."""
     raise_if_retry_or_reject(result)
@@ -108,7 +125,7 @@ class EventLoop:
 
     def assign(self, task: asyncio.Task[Any] | None) -> None:
         """Link a task to `current_watch`, so that `find_running_watch` can name its job."""
-        watch = current_watch.get()
+        watch = current_watch.get(None)
         if task and watch:
             self._watches[task] = watch
 
@@ -129,6 +146,16 @@ class EventLoop:
         error = asyncio.run_coroutine_threadsafe(outcome(), self._ensure_running()).result(seconds)
         if error is not None:
             raise error
+
+    def wait_for(self, returned: object) -> None:
+        """Like `finish_in_time`, but block the calling thread."""
+        if returned is None:
+            return
+
+        if inspect.isawaitable(returned):  # A plain decorator may wrap an async handler.
+            self.run(finish_in_time(returned))
+        else:
+            _check_finished(returned)
 
     def close(self, seconds: float = CLEANUP_SECONDS) -> None:
         """Cancel the remaining tasks, wait up to `seconds` for them, and stop the loop."""
@@ -188,44 +215,3 @@ class EventLoop:
             with suppress(BaseException):
                 loop.run_forever()
         loop.close()
-
-
-class Awaiter:
-    """Awaits what one handler returns, and cancels it after `timeout` seconds."""
-
-    def __init__(self, loop: EventLoop, timeout: float | None) -> None:
-        self._loop = loop
-        self._timeout = timeout
-
-    def complete(self, returned: object) -> Awaitable[object]:
-        """Await a handler's return value. Raises its error, or HandlerTimeout."""
-        if self._timeout is None and current_watch.get() is None:
-            return finish(returned)
-        return self._complete_in_time(returned)
-
-    def wait_for(self, returned: object) -> None:
-        """Like `complete`, but block the calling thread."""
-        if returned is None:
-            return
-
-        if inspect.isawaitable(returned):  # A plain decorator may wrap an async handler.
-            self._loop.run(self.complete(returned))
-        else:
-            _check_finished(returned)
-
-    async def _complete_in_time(self, returned: object) -> None:
-        limit = asyncio.timeout(self._timeout)
-        if watch := current_watch.get():
-            watch.start(asyncio.current_task())
-
-        try:
-            async with limit:
-                await finish(returned)
-        except BaseException as error:
-            if limit.expired():
-                # The CancelledError's traceback shows where the handler was. Read `__context__`,
-                # since Python sets `__cause__` only from 3.11.3.
-                is_cancelled = isinstance(error.__context__, asyncio.CancelledError)
-                interrupt = error.__context__ if is_cancelled else error
-                raise timeout_error(self._timeout, interrupt) from None
-            raise

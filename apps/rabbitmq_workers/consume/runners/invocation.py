@@ -16,11 +16,12 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop, finish
+from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finish_in_time
 from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.options import DEFAULT_TIMEOUT
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
@@ -45,11 +46,11 @@ class Dispatcher:
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self._table = spec.create_table()
-        self.invocations: dict[str, Invocation] = {}
+        self.invocations = {
+            handler.name: Invocation(settings, spec.queue, handler, loop)
+            for handler in self._table.handlers
+        }
         """By the handler's name."""
-        for handler in self._table.handlers:
-            awaiter = Awaiter(loop, handler.spec.options["timeout"])
-            self.invocations[handler.name] = Invocation(settings, spec.queue, handler, awaiter)
 
         # Messages without a handler use the queue's retries, not any handler's: their handler may
         # arrive with the next rollout.
@@ -98,18 +99,18 @@ class Invocation:
     """Calls one handler: decodes its messages, enters its context, and reports its failures."""
 
     def __init__(
-        self, settings: ConsumerSettings, queue: str, handler: Handler, awaiter: Awaiter
+        self, settings: ConsumerSettings, queue: str, handler: Handler, loop: EventLoop
     ) -> None:
         spec = handler.spec
         self.name = handler.name
-        self.timeout = spec.options["timeout"]
+        self.timeout = spec.options["timeout"] or DEFAULT_TIMEOUT
         self._queue = queue
         self._handler = spec.function
         self._signature = spec.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
         self._context = None if spec.context is None else ManagerFactory(spec.context)
-        self._awaiter = awaiter
+        self._loop = loop
         self._spans = Spans(queue) if settings.trace else None
         self.reporter = Reporter(settings, queue, spec.options, handler.name, spec.is_periodic)
 
@@ -123,7 +124,7 @@ class Invocation:
             try:
                 # The span encloses the timeout, so that a timeout can't interrupt the span's end.
                 with self._span(call):
-                    self._awaiter.wait_for(invoke(call))
+                    self._loop.wait_for(invoke(call))
             except BaseException as error:  # sys.exit() too
                 failures |= self.reporter.report(call.messages, error)
             return failures
@@ -138,7 +139,7 @@ class Invocation:
             try:
                 with self._span(call):
                     try:
-                        await self._awaiter.complete(self.invoke(call))
+                        await finish_in_time(self.invoke(call))
                     finally:
                         exit_if_forked()
             except BaseException as error:  # SystemExit would stop the loop.
@@ -147,8 +148,7 @@ class Invocation:
 
     def invoke(self, call: Call) -> object:
         """Call the handler in its message context. Returns what is left to await."""
-        if watch := current_watch.get():
-            watch.start()
+        current_watch.get().start()
 
         # In a batch of several, no attempt is the last: if it fails, each message runs alone.
         if len(call.messages) == 1:
@@ -227,7 +227,7 @@ class Invocation:
     def _call_in_context(self, manager: AbstractContextManager[object], call: Call) -> object:
         guard = _ErrorGuard()
         with manager, guard:
-            self._awaiter.wait_for(self._call_handler(call))
+            self._loop.wait_for(self._call_handler(call))
         guard.raise_error()
         return None
 

@@ -26,7 +26,7 @@ from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.app import ConsumerSpec, load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
 from rabbitmq_workers.consume.reports import Cause
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.side_channel import Inspector, Responder
@@ -196,7 +196,7 @@ class Process:
             self._connection.send(invocation.reporter.allow_traceback(*received))
         raise self._stop_overdue(invocation.timeout)
 
-    def _stop_overdue(self, timeout: float | None) -> HandlerTimeout:
+    def _stop_overdue(self, timeout: float) -> HandlerTimeout:
         """Kill the child, and return an error that says where its handler was."""
         # The child may stall halfway through its answer, which would block `read_stack`.
         backstop = Timer(EXIT_TIMEOUT, self._kill)
@@ -377,11 +377,10 @@ class Child:
                 " imports the app again, so register the handler on every import."
             )
 
-        awaiter = Awaiter(self._loop, timeout=None)
         invocations = {}
         for name, options in by_handler.items():
             handler = replace(found[name], spec=replace(found[name].spec, options=options))
-            invocations[name] = Invocation(settings, spec.queue, handler, awaiter)
+            invocations[name] = Invocation(settings, spec.queue, handler, self._loop)
             invocations[name].reporter.allow_traceback = self._allow_traceback
         return invocations
 

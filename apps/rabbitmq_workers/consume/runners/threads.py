@@ -73,7 +73,4 @@ class ThreadRunner(Runner):
 
 
 def _call_in_time(deadline: Deadline, invocation: Invocation, messages: list[Message]) -> Failures:
-    timeout = invocation.timeout
-    if timeout is None:
-        return invocation.run(invocation.invoke, messages)
-    return invocation.run(deadline.limit(invocation.invoke, timeout), messages)
+    return invocation.run(deadline.limit(invocation.invoke, invocation.timeout), messages)

@@ -1,4 +1,4 @@
-"""Handler timeouts: a Deadline interrupts a thread, and a Watch detects a job that won't stop."""
+"""Handler timeouts: a Deadline interrupts a thread, and a Watch tracks a job and its task."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import ctypes
 import math
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from contextvars import ContextVar
 from pathlib import Path
 from threading import Lock, get_ident
@@ -16,6 +17,7 @@ from types import FrameType, TracebackType
 from typing import Any, TypeVar
 
 from rabbitmq_workers.errors import HandlerTimeout
+from rabbitmq_workers.options import DEFAULT_TIMEOUT
 
 Argument = TypeVar("Argument")
 
@@ -25,13 +27,22 @@ raise_in_thread: Any = ctypes.pythonapi.PyThreadState_SetAsyncExc
 
 RUNNERS_FOLDER = str(Path(__file__).parent)
 
-current_watch: ContextVar[Watch | None] = ContextVar("current_watch", default=None)
+current_watch: ContextVar[Watch] = ContextVar("current_watch")
 """The watch of the job that runs in this context."""
 
 
-def timeout_error(seconds: float | None, interrupt: BaseException | None = None) -> HandlerTimeout:
+def timeout_error(seconds: float, interrupt: BaseException | None = None) -> HandlerTimeout:
     """Return the error for a handler that exceeded `seconds`, with the traceback of `interrupt`."""
-    error = HandlerTimeout(f"The handler ran longer than its timeout of {seconds:g} s.")
+    if seconds == DEFAULT_TIMEOUT:
+        error = HandlerTimeout(
+            f"The handler ran longer than the default timeout of {seconds:g} s. If the job needs"
+            " more time, give the handler a timeout, such as timeout=3600. Then apply the output of"
+            " `workers values` or `workers definitions` again, which raises the queue's consumer"
+            " timeout to match."
+        )
+    else:
+        error = HandlerTimeout(f"The handler ran longer than its timeout of {seconds:g} s.")
+
     if interrupt is not None:
         error.__traceback__ = interrupt.__traceback__
     return error
@@ -117,11 +128,17 @@ class Watch:
 
         self._expires_at = math.inf
         self._thread_id = 0
+        self._is_cancel_requested = False
 
     @property
     def overdue_seconds(self) -> float:
         """Seconds since the timeout; negative before it."""
         return monotonic() - self._expires_at
+
+    @property
+    def has_cancelled_task(self) -> bool:
+        """True once the request of `cancel_task` has reached the task."""
+        return bool(self._is_cancel_requested and self.task and self.task.cancelling())
 
     def start(self, task: asyncio.Task[Any] | None = None) -> None:
         """Start the timeout again, for a call in this thread or in `task`."""
@@ -129,6 +146,20 @@ class Watch:
         if task is None:
             self._thread_id = get_ident()
         self._expires_at = monotonic() + self.timeout
+
+    def cancel_task(self) -> None:
+        """Cancel the job's task, if it has one, and only once, so that the task can clean up.
+
+        Thread-safe. `asyncio.timeout` sets a timer for each call, which made quick handlers 10%
+        slower.
+        """
+        task = self.task
+        if task is None or self._is_cancel_requested:
+            return
+
+        self._is_cancel_requested = True
+        with suppress(RuntimeError):  # The loop may have just been closed.
+            task.get_loop().call_soon_threadsafe(task.cancel)
 
     def renew_grace(self) -> None:
         """Reset the overdue time to 0, for a job that can't end because another blocks the loop."""

@@ -14,7 +14,8 @@ from store.models import Booking
 from store.native import add, describe
 from worker import app
 
-from rabbitmq_workers import Reject, Retry
+from rabbitmq_workers import HandlerTimeout, Reject, Retry
+from rabbitmq_workers.consume.runners import invocation
 from rabbitmq_workers.testing import MemoryBroker
 
 
@@ -176,6 +177,50 @@ def test_async_task_is_cancelled_at_its_timeout_and_its_slow_receiver_finishes(s
     with MemoryBroker(app, raise_errors=False):
         hanging.enqueue()
     assert errors == [TimeoutError]
+
+
+SHORT_DEFAULT = 2
+
+
+@pytest.fixture
+def run_task(settings, monkeypatch):
+    """Provide a function that runs a task under a worker's timeout, with none in OPTIONS."""
+    monkeypatch.setattr("rabbitmq_workers.django_tasks.DEFAULT_TIMEOUT", SHORT_DEFAULT)
+    monkeypatch.setattr("rabbitmq_workers.django_tasks.CANCEL_SECONDS", SHORT_DEFAULT - 0.5)
+    options = {"app": "jobs.app", "retries": 0}
+    settings.TASKS = {"default": settings.TASKS["default"] | {"OPTIONS": options}}
+
+    def run(function, timeout):
+        declared = task(function)
+        monkeypatch.setattr(invocation, "DEFAULT_TIMEOUT", timeout)
+        with MemoryBroker(app) as broker:
+            declared.enqueue()
+        return broker.consumed("default")
+
+    return run
+
+
+async def outlast_the_default():
+    await asyncio.sleep(SHORT_DEFAULT + 0.5)
+
+
+async def time_out():
+    raise TimeoutError("of the task")
+
+
+def test_async_task_without_a_timeout_is_cancelled_at_the_default(run_task):
+    with pytest.raises(HandlerTimeout) as raised:
+        run_task(outlast_the_default, SHORT_DEFAULT)
+    assert "outlast_the_default" in [entry.name for entry in raised.traceback]
+
+
+def test_async_task_in_a_worker_with_a_longer_timeout_outlasts_the_default(run_task):
+    assert not run_task(outlast_the_default, 3600).dead
+
+
+def test_async_task_that_raises_timeout_error_keeps_its_own_error(run_task):
+    with pytest.raises(TimeoutError, match="of the task"):
+        run_task(time_out, SHORT_DEFAULT)
 
 
 def test_task_without_queries_needs_no_database():

@@ -137,6 +137,7 @@ def test_async_handler_is_cancelled_on_timeout() -> None:
         try:
             await asyncio.sleep(60)
         finally:
+            await asyncio.sleep(0.05)  # A second cancellation would interrupt this cleanup.
             ended.append(True)
 
     [history] = consume(forever, ["x"], retries=0, timeout=0.1).results
