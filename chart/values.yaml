@@ -582,7 +582,8 @@ workerDefaults:
   prefetch: 0
   # -- Where the handlers run: threads or processes. Use processes for CPU-bound work.
   pool: threads
-  # -- How many seconds a handler may run before its message counts as failed. 0 means no limit.
+  # -- How many seconds a handler may run before its message counts as failed. 0 means the default
+  # of 1500 seconds (25 minutes), so a longer job needs this value or a `timeout` in its code.
   # For more than 1800 seconds, also raise `consumerTimeoutSeconds` in the queue's entry of `queues`.
   timeoutSeconds: 0
   # -- The most messages that a batch handler gets in one call. The default, 0, means 50, or half of
