@@ -20,10 +20,14 @@ spec:
   # Without a readiness probe, a pod is ready as soon as it starts. One that then crashes must not replace a healthy one.
   minReadySeconds: 15
   {{- end }}
-  {{- with .componentValues.strategy }}
-  strategy:
-    {{- toYaml . | nindent 4 }}
+  {{- $strategy := .componentValues.strategy | default dict }}
+  {{- if not (or $strategy.rollingUpdate (eq (toString $strategy.type) "Recreate")) }}
+    {{- /* If Kubernetes filled in this default, Helm 4 couldn't remove it to switch to Recreate. */}}
+    {{- $default := dict "type" "RollingUpdate" "rollingUpdate" (dict "maxSurge" "25%" "maxUnavailable" "25%") }}
+    {{- $strategy = mergeOverwrite $default $strategy }}
   {{- end }}
+  strategy:
+    {{- toYaml $strategy | nindent 4 }}
   selector:
     matchLabels:
       {{- include "rabbitmq-workers.selectorLabels" . | nindent 6 }}

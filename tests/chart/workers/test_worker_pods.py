@@ -15,6 +15,7 @@ from tests.support.reconciler_pod import desired
 
 TMP = "/tmp"  # noqa: S108 - a path in a container
 MAILS = {"workers": {"mails": {"role": "consumer"}}}
+ROLLING = {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": "25%", "maxUnavailable": "25%"}}
 
 
 def test_extra_worker_gets_objects_under_its_name(render: Render) -> None:
@@ -135,6 +136,25 @@ def test_extra_containers_and_volumes_are_added_to_the_charts(render: Render) ->
     deployment = release.get("Deployment", "consumer").body
     assert deployment["spec"]["strategy"] == {"type": "Recreate"}
     assert deployment["metadata"]["annotations"] == {"reload": "true"}
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [
+        ({}, ROLLING),
+        ({"type": "RollingUpdate"}, ROLLING),
+        ({"rollingUpdate": {}}, ROLLING),
+        ({"rollingUpdate": {"maxSurge": 0}}, {"rollingUpdate": {"maxSurge": 0}}),
+        ({"type": "Recreate", "rollingUpdate": None}, {"type": "Recreate"}),
+    ],
+    ids=str,
+)
+def test_strategy_spells_out_the_default_unless_the_worker_chooses_another(
+    render: Render, given: dict[str, Any], expected: dict[str, Any]
+) -> None:
+    release = render({"consumer": {"strategy": given}})
+
+    assert release.get("Deployment", "consumer").body["spec"]["strategy"] == expected
 
 
 def test_tmp_is_writable_and_an_own_mount_replaces_it(render: Render) -> None:

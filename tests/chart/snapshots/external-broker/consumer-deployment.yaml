@@ -17,6 +17,11 @@ spec:
       app.kubernetes.io/component: consumer
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
+  strategy:
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 25%
+    type: RollingUpdate
   template:
     metadata:
       annotations:

@@ -19,6 +19,11 @@ spec:
       app.kubernetes.io/component: producer
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
+  strategy:
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 25%
+    type: RollingUpdate
   template:
     metadata:
       annotations:
