@@ -395,8 +395,9 @@ broker:
   nodeSelector: {}
   # -- Taints that the pods tolerate.
   tolerations: []
-  # -- The affinity of the pods, such as a `nodeAffinity` for a node pool. The preset in
-  # `broker.podAntiAffinity` still applies, unless this map has a `podAntiAffinity` of its own.
+  # -- The affinity of the pods, such as a `nodeAffinity` for a node pool. Your own
+  # `podAntiAffinity` terms are added to the term of `broker.podAntiAffinity.preset`. The `ha`
+  # profile requires a node for each broker. To relax that rule, set the preset to soft or none.
   affinity: {}
   podAntiAffinity:
     # -- How strictly to keep the brokers on different nodes: soft (preferred), hard (required) or

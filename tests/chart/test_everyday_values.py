@@ -35,6 +35,7 @@ COMPONENTS = (*WORKERS, "broker")
 DIGEST = f"sha256:{'0' * 64}"
 HA = load_values([CHART / "profiles/ha.yaml"])
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 ZONE_OF_DATABASE = {"labelSelector": {"matchLabels": {"app": "database"}}, "topologyKey": "zone"}
 
 
@@ -398,16 +399,28 @@ def test_ha_profile_with_another_affinity_keeps_the_brokers_on_different_nodes(
 
 
 @pytest.mark.parametrize(
-    "broker",
+    "own",
     [
-        {"affinity": in_pool("messaging") | {"podAntiAffinity": {REQUIRED: [ZONE_OF_DATABASE]}}},
-        {"affinity": in_pool("messaging"), "podAntiAffinity": {"preset": "none"}},
+        {REQUIRED: [ZONE_OF_DATABASE]},
+        {PREFERRED: [{"weight": 1, "podAffinityTerm": ZONE_OF_DATABASE}]},
     ],
-    ids=["own anti-affinity", "preset none"],
+    ids=["required", "preferred"],
 )
-def test_broker_that_replaces_or_disables_the_preset_gets_its_affinity_as_written(
-    render: Render, broker: dict[str, Any]
+def test_ha_profile_with_an_own_anti_affinity_keeps_the_brokers_on_different_nodes(
+    render: Render, own: dict[str, Any]
 ) -> None:
+    release = render(merge(HA, {"broker": {"affinity": {"podAntiAffinity": own}}}))
+
+    brokers = release.get("StatefulSet", "broker").body["spec"]["selector"]
+    apart = {"labelSelector": brokers, "topologyKey": "kubernetes.io/hostname"}
+    expected = own | {REQUIRED: [*own.get(REQUIRED, []), apart]}
+    assert pod_spec(release, "broker")["affinity"] == {"podAntiAffinity": expected}
+
+
+def test_broker_that_disables_the_preset_gets_its_affinity_as_written(render: Render) -> None:
+    affinity = in_pool("messaging") | {"podAntiAffinity": {REQUIRED: [ZONE_OF_DATABASE]}}
+    broker = {"affinity": affinity, "podAntiAffinity": {"preset": "none"}}
+
     release = render(merge(HA, {"broker": broker}))
 
     assert pod_spec(release, "broker")["affinity"] == broker["affinity"]

@@ -22,34 +22,9 @@ spec:
     spec:
       {{- $withoutAffinity := dict "root" $ "component" "broker" "componentValues" (omit . "affinity") }}
       {{- include "rabbitmq-workers.podSpec" $withoutAffinity | nindent 6 }}
-      {{- /*
-      Set the anti-affinity even for one broker. If the pod template depended on the number of
-      brokers, scaling up would restart the running ones.
-      */}}
-      {{- if and (not .affinity.podAntiAffinity) (ne .podAntiAffinity.preset "none") }}
+      {{- with include "rabbitmq-workers.broker.affinity" $scope | fromJson }}
       affinity:
-        {{- with omit .affinity "podAntiAffinity" }}
         {{- toYaml . | nindent 8 }}
-        {{- end }}
-        podAntiAffinity:
-          {{- if eq .podAntiAffinity.preset "hard" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - labelSelector:
-                matchLabels:
-                  {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 18 }}
-              topologyKey: {{ quote .podAntiAffinity.topologyKey }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                labelSelector:
-                  matchLabels:
-                    {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 20 }}
-                topologyKey: {{ quote .podAntiAffinity.topologyKey }}
-          {{- end }}
-      {{- else if .affinity }}
-      affinity:
-        {{- toYaml .affinity | nindent 8 }}
       {{- end }}
       {{- with .extraInitContainers }}
       initContainers:
@@ -170,6 +145,29 @@ spec:
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/*
+Prints broker.affinity with the preset's term added, as JSON. Even a single broker gets that term. If
+the pod template depended on the number of brokers, scaling up would restart the running ones.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.broker.affinity" -}}
+  {{- $spread := .componentValues.podAntiAffinity -}}
+  {{- $labels := include "rabbitmq-workers.selectorLabels" . | fromYaml -}}
+  {{- $term := dict "labelSelector" (dict "matchLabels" $labels) "topologyKey" $spread.topologyKey -}}
+  {{- $field := "requiredDuringSchedulingIgnoredDuringExecution" -}}
+  {{- if eq $spread.preset "soft" -}}
+    {{- $term = dict "weight" 100 "podAffinityTerm" $term -}}
+    {{- $field = "preferredDuringSchedulingIgnoredDuringExecution" -}}
+  {{- end -}}
+
+  {{- $affinity := deepCopy .componentValues.affinity -}}
+  {{- if ne $spread.preset "none" -}}
+    {{- $ownTerms := dig "podAntiAffinity" $field list $affinity -}}
+    {{- $_ := mergeOverwrite $affinity (dict "podAntiAffinity" (dict $field (append $ownTerms $term))) -}}
+  {{- end -}}
+  {{- toJson $affinity -}}
+{{- end -}}
 
 {{/* The environment variables that the chart gives a broker, as YAML. Usage: root */}}
 {{- define "rabbitmq-workers.broker.env" -}}

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from chartproof import Release
 from tests.chart.support.broker import configuration
 from tests.chart.support.rendering import Render
-from tests.support.reconciler_pod import desired
+from tests.support.reconciler_pod import desired, pod_spec
 
 
 @pytest.mark.parametrize(
@@ -207,9 +207,13 @@ def test_several_brokers_get_a_disruption_budget_and_anti_affinity(
     assert selected.items() <= template["metadata"]["labels"].items()
 
 
-def test_own_anti_affinity_replaces_the_default(render: Render) -> None:
+def test_own_preferred_anti_affinity_is_added_to_the_default(render: Render) -> None:
+    preferred = "preferredDuringSchedulingIgnoredDuringExecution"
     apart = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "database"}}}
-    affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
-    release = render({"broker": {"replicas": 3, "affinity": affinity}})
-    pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    assert pod["affinity"] == affinity
+    own = {"weight": 10, "podAffinityTerm": apart}
+
+    release = render({"broker": {"affinity": {"podAntiAffinity": {preferred: [own]}}}})
+
+    (preset,) = pod_spec(render(), "broker")["affinity"]["podAntiAffinity"][preferred]
+    affinity = pod_spec(release, "broker")["affinity"]
+    assert affinity == {"podAntiAffinity": {preferred: [own, preset]}}

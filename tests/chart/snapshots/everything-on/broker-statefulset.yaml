@@ -45,6 +45,15 @@ spec:
     spec:
       affinity:
         podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: release-name
+                    app.kubernetes.io/name: messaging
+                topologyKey: kubernetes.io/hostname
+              weight: 100
           requiredDuringSchedulingIgnoredDuringExecution:
             - labelSelector:
                 matchLabels:
