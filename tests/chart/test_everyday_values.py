@@ -207,6 +207,8 @@ VARIABLES = {
     "LARGE": (10000000, "10000000"),
     "FRACTION": (0.25, "0.25"),
     "ZERO": (0, "0"),
+    "spring.profiles.active": ("prod", "prod"),
+    "my-var": ("x", "x"),
     "DISABLED": (False, "false"),
     "EMPTY": ("", ""),
     "DIGITS": ("007", "007"),

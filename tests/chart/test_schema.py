@@ -244,7 +244,7 @@ def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str)
         ),
         (r"exchanges.amq\.topic.type=direct", "type: value must be 'removed, because RabbitMQ"),
         (r"broker.podLabels.app\.kubernetes\.io/name=a", "removed, because the selectors"),
-        ("broker.env.a-b=c", "'a-b' does not match"),
+        ("broker.env.a b=c", "'a b' does not match"),
         ("workers.Mails.role=consumer", "'Mails' does not match"),
         ("users.Shop.username=a", "'Shop' does not match"),
         (r"schedules.a\.b.queue=test", "'a.b' does not match"),
