@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import platform
 from functools import partial
 from pathlib import Path
 from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
@@ -17,7 +18,11 @@ from tests.rabbitmq_workers.places import with_source_line
 
 FIND_IT = (
     "Check the name. Then run the command in your project's folder, or add that folder to"
-    " PYTHONPATH."
+    " PYTHONPATH. In a pod, check that the image or the values include the module."
+)
+PROVIDE_IT = (
+    "If this module is your own code, check its name, and that the image or the values include it."
+    " Otherwise, install the package that provides it"
 )
 WRITE_IT = "Write it as module:name, such as shop:app for the object `app` in shop.py."
 
@@ -47,7 +52,7 @@ def test_handler_is_loaded_by_module_and_name() -> None:
             "needs_more:f",
             "It imports 'not_installed_anywhere'"
             " (needs_more.py: import not_installed_anywhere  # noqa: F401), which is not installed."
-            " Check the import, or install the package that provides this module.",
+            f" {PROVIDE_IT}.",
         ),
         (
             "breaks:f",
@@ -60,6 +65,67 @@ def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, problem:
     with pytest.raises(ConfigError) as caught:
         load(spec)
     assert with_source_line(caught.value) == f"Can't load MQ_HANDLER={spec}. {problem}"
+
+
+@pytest.fixture
+def site_packages(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Provide a folder for installed packages. The project's own modules go into `tmp_path`."""
+    folder = tmp_path / "site-packages"
+    folder.mkdir()
+    monkeypatch.syspath_prepend(folder)
+    monkeypatch.syspath_prepend(tmp_path)
+    return folder
+
+
+def test_module_that_a_dependency_misses_is_reported_with_the_dependency_and_the_python(
+    tmp_path: Path, site_packages: Path
+) -> None:
+    (tmp_path / "bakery.py").write_text("import oven")
+    (site_packages / "oven.py").write_text("import thermostat")
+    (site_packages / "thermostat.py").write_text("import macpath")  # Python 3.8 removed it.
+
+    with pytest.raises(ConfigError) as caught:
+        load("bakery:app")
+
+    assert str(caught.value) == (
+        f"Can't load MQ_HANDLER=bakery:app. It uses the package 'thermostat'"
+        f" ({tmp_path}/bakery.py:1). That package imports 'macpath', which is not installed."
+        f" {PROVIDE_IT}, or a version of 'thermostat' that supports"
+        f" Python {platform.python_version()}."
+    )
+
+
+def test_installed_app_that_misses_a_module_is_not_called_a_dependency(site_packages: Path) -> None:
+    (site_packages / "bakery.py").write_text("import recipes_left_out")
+
+    with pytest.raises(ConfigError, match="It imports 'recipes_left_out'"):
+        load("bakery:app")
+
+
+@pytest.mark.usefixtures("site_packages")
+@pytest.mark.parametrize(
+    ("source", "text"),
+    [
+        (
+            "from importlib.metadata import version; version('bakery')",
+            "PackageNotFoundError: No package metadata was found for bakery",
+        ),
+        ("raise ModuleNotFoundError('Add oven[gas]')", "ModuleNotFoundError: Add oven[gas]"),
+        (
+            "raise ModuleNotFoundError('Add oven[gas]', name='gas')",
+            "ModuleNotFoundError: Add oven[gas]",
+        ),
+    ],
+)
+def test_module_not_found_error_with_a_text_of_its_own_keeps_that_text(
+    tmp_path: Path, source: str, text: str
+) -> None:
+    (tmp_path / "bakery.py").write_text(source)
+
+    with pytest.raises(ConfigError) as caught:
+        load("bakery:app")
+
+    assert str(caught.value).endswith(f"Its import raised {text} ({tmp_path}/bakery.py:1).")
 
 
 @pytest.mark.parametrize(

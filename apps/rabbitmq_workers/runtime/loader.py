@@ -7,6 +7,7 @@ import difflib
 import importlib
 import inspect
 import pkgutil
+import platform
 import sys
 import traceback
 from collections.abc import Callable, Mapping
@@ -202,17 +203,15 @@ def _explain_import_error(module_name: str, error: BaseException) -> str:
         place = raised_at(error)
         return str(error) if place in str(error) else f"{error}{place}"
 
-    if not isinstance(error, ModuleNotFoundError):
+    # Libraries raise ModuleNotFoundError too, with a text of their own that says more than ours.
+    missing = error.name if isinstance(error, ModuleNotFoundError) else None
+    if not (missing and str(error).startswith("No module named")):
         text = error.msg if isinstance(error, SyntaxError) else error
         return f"Its import raised {type(error).__name__}: {text}{raised_at(error)}."
 
-    missing = error.name or ""
     is_module_or_parent = f"{module_name}.".startswith(f"{missing}.")
-    if not (missing and is_module_or_parent):
-        return (
-            f"It imports {error.name!r}{raised_at(error)}, which is not installed."
-            " Check the import, or install the package that provides this module."
-        )
+    if not is_module_or_parent:
+        return _explain_missing_import(module_name, missing, error)
 
     if module_name.endswith(".py") or "/" in module_name:
         dotted = module_name.removesuffix(".py").replace("/", ".").lstrip(".")
@@ -223,7 +222,29 @@ def _explain_import_error(module_name: str, error: BaseException) -> str:
         return f"There is no module {missing!r}. Did you mean {nearest[0]!r}?"
     return (
         f"There is no module {missing!r}. Check the name. Then run the command in your project's"
-        " folder, or add that folder to PYTHONPATH."
+        " folder, or add that folder to PYTHONPATH. In a pod, check that the image or the values"
+        " include the module."
+    )
+
+
+def _explain_missing_import(module_name: str, missing: str, error: BaseException) -> str:
+    """Say whether the app or one of its dependencies imports the module that is missing."""
+    # Both cases get this advice, because a framework may import the user's own code.
+    advice = (
+        "If this module is your own code, check its name, and that the image or the values"
+        " include it. Otherwise, install the package that provides it"
+    )
+
+    importer, _ = list(traceback.walk_tb(error.__traceback__))[-1]
+    package = _package(importer)
+    is_installed = any(folder in importer.f_code.co_filename for folder in LIBRARIES)
+    if not is_installed or package == module_name.partition(".")[0]:
+        return f"It imports {missing!r}{raised_at(error)}, which is not installed. {advice}."
+
+    return (
+        f"It uses the package {package!r}{raised_at(error)}. That package imports {missing!r},"
+        f" which is not installed. {advice}, or a version of {package!r} that supports"
+        f" Python {platform.python_version()}."
     )
 
 
