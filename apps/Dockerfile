@@ -29,6 +29,8 @@ LABEL org.opencontainers.image.title="rabbitmq-workers" \
 COPY --from=build /opt/workers /opt/workers
 # The official image has no bytecode for the standard library: compile what a worker imports.
 RUN /opt/workers/bin/workers --help > /dev/null
+# Some libraries ask for the user's name or home folder. In a pod, only /tmp is writable.
+RUN echo "worker:x:10001:10001::/tmp:/usr/sbin/nologin" >> /etc/passwd
 # Put your handlers in /app. As root, `pip install` adds packages for them.
 ENV PATH=/opt/workers/bin:$PATH PYTHONPATH=/app PIP_PYTHON=/opt/workers
 WORKDIR /app

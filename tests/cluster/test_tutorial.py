@@ -28,6 +28,9 @@ from tests.support.shell import Shell
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 PORT_FORWARD = re.compile(r"```sh\nkubectl (port-forward .*)\n```")
+# What a real project has besides the tutorial's files.
+PACKAGE = ("billing/__init__.py", "billing/taxes/rates.py", "billing/templates/receipt.txt")
+PRIVATE_FILES = (".env", ".git/config", "billing/.env.local", "deploy/prod.env", "venv/pyvenv.cfg")
 
 
 def write_files(text: str, folder: Path) -> None:
@@ -52,6 +55,21 @@ def wait_for_log(user: Shell, line: str) -> None:
     wait_for(lambda: line in user.run(f"kubectl logs deploy/{FULLNAME}-consumer"))
 
 
+def check_image(user: Shell) -> None:
+    """Check the files and the user's account, as a program other than `workers` sees them."""
+    pods = "kubectl get pods --output name --selector app.kubernetes.io/component=consumer"
+    wait_for(lambda: len(user.run(pods).split()) == 1)  # The pod without the image has gone.
+    python = f"kubectl exec deploy/{FULLNAME}-consumer --container consumer -- python3 -c"
+
+    listing = 'import pathlib; print(*pathlib.Path().rglob("*"))'
+    files = set(user.run(f"{python} '{listing}'").split())
+    assert files >= set(PACKAGE)
+    assert not files & set(PRIVATE_FILES)
+
+    account = "import getpass, pathlib; print(getpass.getuser(), pathlib.Path.home())"
+    assert user.run(f"{python} '{account}'") == "worker /tmp\n"
+
+
 @pytest.fixture
 def user(node_cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
     """Provide a shell in an empty folder, next to a clone with `make up`'s helm and kubectl."""
@@ -72,6 +90,8 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     context = tmp_path / "context"
     context.mkdir()
     write_files(page, context)
+    for name in (*PACKAGE, *PRIVATE_FILES):
+        File(name, "").write(context)
     port = free_ports(1)[0]
     page = page.replace("8000:", f"{port}:").replace("localhost:8000", f"localhost:{port}")
 
@@ -103,6 +123,7 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     pod = deployment["spec"]["template"]["spec"]
     assert [each["image"] for each in pod["containers"]] == [pushed]
     assert [each["name"] for each in pod["initContainers"]] == ["wait-for-broker"]
+    check_image(user)
 
     user.run(f"kubectl create job --from=cronjob/{FULLNAME}-total by-hand")
     wait_for_log(user, "cents in all")

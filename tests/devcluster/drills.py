@@ -100,7 +100,7 @@ def check_production_page(folder: Path) -> None:
     shop.mkdir()
     (folder / "rabbitmq-workers").symlink_to(REPOSITORY)
     files = read_files("getting-started/production.md")
-    for name in ("Dockerfile", "requirements.txt"):
+    for name in ("Dockerfile", ".dockerignore", "requirements.txt"):
         (shop / name).write_text(files[name])
     (shop / "shop.py").write_text(FIRST_SHOP)
 
