@@ -156,11 +156,17 @@ def test_readme_works_as_typed_in_one_shell(
         wait_for(lambda: count_ready_pods(shop) == {"broker": 1, "reconciler": 1, "consumer": 3})
         logs = "kubectl logs deploy/shop-rabbitmq-workers-consumer --all-pods"
         wait_for(lambda: "booked a cup: 450 cents" in shell.run(logs))
+
+        secret = "kubectl get secret shop-app -o 'go-template={{ .data.password | base64decode }}'"
+        login = "kubectl exec shop-rabbitmq-workers-broker-0 -- rabbitmqctl authenticate_user"
+        assert "Success" in shell.run(f"{login} shop-app $({secret})")
         shell.run("helm uninstall shop")
 
     assert len(set(re.findall(r"^\[pod/(\S+)\] .*Hello World", printed, re.M))) == 3
     assert "snapshots unchanged" in printed
     assert "roll back" not in printed
+    assert "generated password" not in printed
+    assert "WARNING: users." not in printed
 
 
 @pytest.mark.extended

@@ -36,6 +36,8 @@ INIT = "consumer.extraInitContainers[0]"
 LONG_JOB = "consumer.timeoutSeconds=2700"
 INGRESS = "ingress.enabled=true,ingress.hosts={mq.example.com}"
 ROUTE = "httpRoute.enabled=true,httpRoute.parentRefs[0].name=internal"
+OWN_SECRET = "broker.auth.existingSecret=shop-rabbitmq"
+APP = "users.shop-app.permissions./.write=^shop$,consumer.user=shop-app"
 
 
 def warnings(release: Release) -> list[str]:
@@ -245,6 +247,54 @@ def test_exposed_ui_gets_a_note_only_if_it_speaks_only_https(
     assert warnings(release) == []
     for sets in ([], [tls, "broker.tls.plainListeners=true"], [tls, EXTERNAL]):
         assert advice not in render_with(*SAFE, exposed, *sets).notes
+
+
+def test_each_generated_password_of_a_worker_gets_one_note_beside_an_existing_secret(
+    render_with: Render,
+) -> None:
+    mails = "workers.mails.role=consumer,workers.mails.queues={mails},workers.mails.user=shop-app"
+    importer = "users.importer.username=csv,producer.user=importer"
+
+    release = render_with(*SAFE, OWN_SECRET, APP, mails, importer)
+
+    named = re.findall(r"^NOTE: .* generated password.* set (\S+)", release.notes, re.MULTILINE)
+    assert sorted(named) == ["users.importer.existingSecret", "users.shop-app.existingSecret"]
+    assert warnings(release) == []
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        [APP],
+        [OWN_SECRET],
+        [OWN_SECRET, "users.web.permissions./.write=^shop$"],
+        [OWN_SECRET, APP, "users.shop-app.existingSecret=shop-app"],
+        [OWN_SECRET, APP, "users.shop-app.password=chosen"],
+        [OWN_SECRET, APP, "consumer.enabled=false"],
+        [OWN_SECRET, APP, SHARED],
+    ],
+    ids=" ".join,
+)
+def test_note_about_a_generated_password_needs_an_existing_secret_and_a_worker_that_uses_it(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert "generated password" not in render_with(*SAFE, *sets).notes
+
+
+def test_user_in_the_brokers_secret_gets_a_warning_only_with_the_administrators_key(
+    render_with: Render,
+) -> None:
+    shared = (*SAFE, OWN_SECRET, APP, "users.shop-app.existingSecret=shop-rabbitmq")
+
+    (warning,) = warnings(render_with(*shared))
+
+    assert warning.startswith("users.shop-app has the administrator's password")
+    for cure in (
+        "users.shop-app.existingSecret=shop-app",
+        "users.shop-app.secretKeys.password=app-password",
+        "broker.auth.secretKeys.password=admin-password",
+    ):
+        assert warnings(render_with(*shared, cure)) == []
 
 
 @pytest.mark.parametrize(("path", "url"), [("", ":15672 "), ("/rabbitmq", ":15672/rabbitmq/ ")])
