@@ -11,6 +11,9 @@ don't do what they seem to.
 
     {{- $users := include "rabbitmq-workers.warnings.users" . | include "rabbitmq-workers.unwrap" }}
     {{- include "rabbitmq-workers.firstLines" (dict "text" $users "more" "WARNING: and %d more about users.") }}
+
+    {{- $bindings := include "rabbitmq-workers.warnings.mqtt" . | include "rabbitmq-workers.unwrap" }}
+    {{- include "rabbitmq-workers.firstLines" (dict "text" $bindings "more" "WARNING: and %d more about bindings.") }}
   {{- end }}
 
   {{- if .facts.hasReconciler }}
@@ -109,6 +112,18 @@ don't do what they seem to.
   {{- end }}
 {{- end -}}
 
+{{/* Warns about a binding in MQTT's syntax. RabbitMQ turns the slashes of an MQTT topic into dots. */}}
+{{- define "rabbitmq-workers.warnings.mqtt" -}}
+  {{- $hasMqtt := or (has "rabbitmq_mqtt" .Values.broker.plugins) (has "rabbitmq_web_mqtt" .Values.broker.plugins) }}
+  {{- range .facts.bindings }}
+    {{- if and $hasMqtt (eq .source "amq.topic") (contains "/" .routingKey) }}
+      WARNING: {{ .path }} has the key {{ quote .routingKey }}, which matches no MQTT message. Use AMQP's
+        syntax, and write {{ .routingKey | replace "/" "." | replace "+" "*" | quote }}. This concerns
+        only MQTT publishers.
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
 {{/* Warns when a failing message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
   {{- range $worker := .facts.workers -}}
@@ -130,13 +145,21 @@ don't do what they seem to.
 {{- end -}}
 
 {{/*
-Warns about a user's policy that displaces the chart's. RabbitMQ applies only one policy to a queue,
-so one with a higher priority removes the chart's dead-lettering and consumer timeout.
+Warns about a user's policy that displaces the chart's, or loses to it. RabbitMQ applies only one policy
+to a queue, so one with a higher priority removes the chart's dead-lettering and consumer timeout.
 */}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
+  {{- $queuesWithPolicy := dict }}
   {{- range $name, $queue := .facts.queues }}
     {{- $deadLetter := $queue.deadLetter | default dict }}
     {{- $hasDeadLetters := or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue }}
+    {{- $limits := pick $queue "maxLength" "maxLengthBytes" "maxAgeSeconds" "messageTtlSeconds" "deliveryLimit" }}
+    {{- if or $hasDeadLetters $limits }}
+      {{- $_ := set $queuesWithPolicy $name $queue }}
+    {{- end }}
+    {{- if include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue }}
+      {{- $_ := set $queuesWithPolicy (print $name ".dead") (dict "type" "quorum" "vhost" $queue.vhost) }}
+    {{- end }}
 
     {{- range $key, $policy := $.Values.policies }}
       {{- $wins := include "rabbitmq-workers.policy.wins" (dict "policy" $policy "name" $name "queue" $queue) }}
@@ -149,6 +172,21 @@ so one with a higher priority removes the chart's dead-lettering and consumer ti
         WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
           no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow
           the pattern.
+      {{- end }}
+    {{- end }}
+  {{- end }}
+
+  {{- range $key, $policy := .Values.policies }}
+    {{- $raised := set (deepCopy $policy) "priority" 1 }}
+    {{- range $name, $queue := $queuesWithPolicy }}
+      {{- $wouldWin := include "rabbitmq-workers.policy.wins" (dict "policy" $raised "name" $name "queue" $queue) }}
+      {{- if and $wouldWin (not (hasKey $policy "priority")) }}
+        WARNING: policies.{{ $key }} has no effect on the queue {{ $name }}, or on any other queue that
+          has one of the chart's own policies. Move its settings to queues.{{ $name }}
+        {{- if not (hasSuffix ".dead" $name) }} or queueDefaults{{ end }}, with keys such as
+          messageTtlSeconds. If the policy is meant only for other queues, set
+          policies.{{ $key }}.priority to 0.
+        {{- break }}
       {{- end }}
     {{- end }}
   {{- end }}
@@ -253,6 +291,15 @@ Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
         WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{ $name }} in
           its queues. Correct the name, or remove the value.
       {{- end }}
+    {{- end }}
+  {{- end }}
+
+  {{- range .facts.workers }}
+    {{- $own := .overrides.autoscaling }}
+    {{- if and $own (not $own.type) (eq .componentValues.autoscaling.type "none") }}
+      WARNING: {{ .path }}.autoscaling has no effect without a type. Set {{ .path }}.autoscaling.type to
+        {{ if not .isJob }}{{ eq .role "consumer" | ternary "hpa or keda" "hpa" }}, or to {{ end -}}
+        none for a fixed number of pods.
     {{- end }}
   {{- end }}
 

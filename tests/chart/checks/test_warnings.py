@@ -34,6 +34,9 @@ SIDECAR = "consumer.extraContainers[0]"
 PROXY = f"{SIDECAR}.name=proxy"
 INIT = "consumer.extraInitContainers[0]"
 LONG_JOB = "consumer.timeoutSeconds=2700"
+TTL = "policies.ttl.pattern=.*,policies.ttl.definition.message-ttl=60000"
+MQTT_PLUGIN = "broker.plugins={rabbitmq_mqtt}"
+TOPIC_KEY = r"queues.test.bindings.amq\.topic[0]"
 INGRESS = "ingress.enabled=true,ingress.hosts={mq.example.com}"
 ROUTE = "httpRoute.enabled=true,httpRoute.parentRefs[0].name=internal"
 OWN_SECRET = "broker.auth.existingSecret=shop-rabbitmq"
@@ -142,7 +145,11 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
         (["queues.test.timeoutSeconds=2700"], "queues.test.timeoutSeconds is 2700"),
         ([LONG_JOB, "queues.test.consumerTimeoutSeconds=2000"], "after 2000 seconds"),
         (
-            [LONG_JOB, "policies.all.pattern=.*,policies.all.definition.consumer-timeout=9000000"],
+            [
+                LONG_JOB,
+                "policies.all.pattern=.*,policies.all.priority=0",
+                "policies.all.definition.consumer-timeout=9000000",
+            ],
             "or more if you set prefetch",
         ),
         ([LONG_JOB, "broker.extraConfig=# consumer_timeout = 9000000"], "after 1800 seconds"),
@@ -150,6 +157,17 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             [LONG_JOB, "consumer.queues={test,mails}", "queues.test.consumerTimeoutSeconds=5700"],
             "Set queues.mails.consumerTimeoutSeconds",
         ),
+        (["consumer.autoscaling.maxReplicas=5"], "Set consumer.autoscaling.type to hpa or keda,"),
+        (["producer.autoscaling.minReplicas=2"], "Set producer.autoscaling.type to hpa,"),
+        ([TTL], "Move its settings to queues.test or queueDefaults,"),
+        ([TTL, "consumer.queues={test,mails,orders}"], "policies.ttl has no effect on"),
+        ([TTL, "policies.ttl.priority=null"], "policies.ttl has no effect on"),
+        ([TTL, "policies.ttl.pattern=dead$"], "Move its settings to queues.test.dead,"),
+        (
+            [TTL, "policies.ttl.pattern=^log$,queues.log.type=stream,queues.log.maxAgeSeconds=60"],
+            "has no effect on the queue log",
+        ),
+        (["broker.plugins={rabbitmq_web_mqtt}", f"{TOPIC_KEY}=meters/#"], 'write "meters.#"'),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
@@ -314,6 +332,69 @@ def test_policy_that_does_not_apply_to_a_workers_queue_gets_no_warning(
     policy = ("policies.all.pattern=.*", "policies.all.priority=1")
     limits = "policies.all.definition.max-length=9"
     assert warnings(render_with(*SAFE, *policy, limits, narrower)) == []
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        [HPA],
+        ["consumer.autoscaling.type=none"],
+        ["workerDefaults.autoscaling.type=hpa"],
+        ["consumer.enabled=false"],
+    ],
+    ids=" ".join,
+)
+def test_autoscaling_that_is_on_or_deliberately_off_gets_no_warning(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert warnings(render_with(*SAFE, "consumer.autoscaling.maxReplicas=5", *sets)) == []
+
+
+@pytest.mark.parametrize(
+    "narrower",
+    [
+        "policies.ttl.priority=0",
+        "policies.ttl.pattern=^mails",
+        "policies.ttl.applyTo=classic_queues",
+        # Only the queue of `helm test` remains.
+        "producer.enabled=false,consumer.enabled=false",
+        # The chart gives these queues no policy of its own.
+        "policies.ttl.pattern=^log,queues.log.type=stream",
+        "policies.ttl.pattern=^log,queues.log.deadLetter.enabled=false",
+    ],
+)
+def test_policy_that_loses_on_purpose_or_on_no_queue_gets_no_warning(
+    render_with: Render, narrower: str
+) -> None:
+    assert warnings(render_with(*SAFE, TTL, narrower)) == []
+
+
+@pytest.mark.parametrize(
+    ("topic", "key"),
+    [
+        ("meters/+/reading", "meters.*.reading"),
+        ("meters/total", "meters.total"),
+        ("spBv1.0/plant/#", "spBv1.0.plant.#"),
+    ],
+)
+def test_binding_in_mqtt_syntax_is_told_a_key_that_ends_the_warning(
+    render_with: Render, topic: str, key: str
+) -> None:
+    (warning,) = warnings(render_with(*SAFE, MQTT_PLUGIN, f"{TOPIC_KEY}={topic}"))
+
+    assert f'write "{key}"' in warning
+    assert warnings(render_with(*SAFE, MQTT_PLUGIN, f"{TOPIC_KEY}={key}")) == []
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [[f"{TOPIC_KEY}=image/png"], [MQTT_PLUGIN, r"queues.test.bindings.amq\.direct[0]=image/png"]],
+    ids=["no plugin", "another exchange"],
+)
+def test_slash_in_a_binding_that_mqtt_does_not_use_gets_no_warning(
+    render_with: Render, sets: list[str]
+) -> None:
+    assert warnings(render_with(*SAFE, *sets)) == []
 
 
 def test_extra_port_with_a_tls_listener_gets_no_warning(render_with: Render) -> None:
