@@ -95,8 +95,8 @@
         - {{ $path }} is not allowed: set {{ trimSuffix $key $path }}type instead
       {{- else if and (eq $queue.type "quorum") (eq (toString $value) "reject-publish-dlx") }}
         - {{ $path }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a
-          quorum queue. Use reject-publish, which refuses new messages, or drop-head, which removes
-          the oldest ones
+          quorum queue. Use reject-publish, which refuses new messages, or drop-head, which moves
+          the oldest ones to the dead-letter queue, or drops them if there is none
       {{- else if and (eq $queue.type "quorum") $isConsumed $isLowLimit }}
         - {{ $path }} is {{ $value }}, so a crash could dead-letter good messages of {{ $name }}:
           use at least 5, and limit a handler's attempts with queues.{{ $name }}.retries

@@ -51,7 +51,7 @@ BACKUP = "broker.persistence.restoreFrom[0].kind=a,broker.persistence.restoreFro
             "set broker.service.externalTrafficPolicy to Local",
         ),
         (["queues.test.deadLetter.exchange=dlx"], "bind a queue to it"),
-        (["queues.test.overflow=reject-publish-dlx"], "drop-head, which removes the oldest"),
+        (["queues.test.overflow=reject-publish-dlx"], "oldest ones to the dead-letter queue"),
         (["producer.autoscaling.type=hpa,producer.autoscaling.minReplicas=0"], "Only a consumer"),
         (
             ["producer.kind=Job,producer.source=a:b", "producer.autoscaling.type=hpa"],
