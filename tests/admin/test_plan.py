@@ -12,7 +12,7 @@ from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.marks import find_owned, mark, owner_exchange
 from admin.topology.objects import QueueGroup
-from admin.topology.plan import Plan, make_plan
+from admin.topology.plan import Plan, changed_fields, make_plan
 from admin.topology.policies import group_by_name, name_with_limits
 
 
@@ -100,6 +100,24 @@ def test_any_plan_converges_deletes_last_and_spares_queues_and_foreign_objects(
     assert {key for key in before.objects if key.kind in ("queue", "vhost")} <= after.objects.keys()
     for key in foreign.keys() - owned.keys() - desired.keys():
         assert after.objects[key] == before.objects[key]
+
+
+@pytest.mark.parametrize(
+    ("tags", "is_changed"),
+    [
+        ([], True),
+        (["monitoring"], True),
+        (["administrator", "monitoring", "impersonator"], True),
+        (["monitoring", "administrator"], False),
+    ],
+    ids=["all removed", "one removed", "one added", "reordered"],
+)
+def test_user_is_updated_when_a_tag_is_removed_or_added(tags: list[str], is_changed: bool) -> None:
+    on_broker = {"tags": ["administrator", "monitoring"]}
+
+    changed = changed_fields("user", {"tags": tags, "password": "secret"}, on_broker)
+
+    assert ("tags" in changed) == is_changed
 
 
 def test_own_permissions_stay_in_a_leftover_vhost() -> None:

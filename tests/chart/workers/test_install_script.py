@@ -161,6 +161,17 @@ def test_second_run_in_a_pod_does_not_ask_the_index(index: Index, image: Path) -
     assert index.paths == []
 
 
+@pytest.mark.parametrize("has_image", [False, True], ids=["workers", "requirements"])
+def test_second_run_after_a_failed_install_tries_again(
+    index: Index, image: Path, tmp_path: Path, has_image: bool
+) -> None:
+    base = image if has_image else None
+
+    for _ in range(2):
+        result = install(index, tmp_path, "plain", base, PIP_INDEX_URL="http://127.0.0.1:1/simple")
+        assert "cannot reach the package index" in failure(result)
+
+
 def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Path) -> None:
     (tmp_path / "packages/bin/workers").mkdir(parents=True)  # left by a failed attempt
     result = install(index, tmp_path, "orm\nrabbitmq-workers\n")

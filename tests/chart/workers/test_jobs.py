@@ -70,6 +70,12 @@ def test_job_name_changes_with_its_pods(render: Render) -> None:
     assert one == same != other
 
 
+def test_job_name_changes_with_its_replicas(render: Render) -> None:
+    """Kubernetes refuses to change the `completions` of an existing Job."""
+    one, two = (job(render({"producer": {**SOURCE, "replicas": count}})).name for count in (1, 2))
+    assert one != two
+
+
 def test_workers_missing_alert_ignores_jobs(render: Render) -> None:
     release = render({"producer": SOURCE, "monitoring": {"prometheusRule": {"enabled": True}}})
     rules = str([each.body for each in release.of_kind("PrometheusRule")])
