@@ -30,20 +30,16 @@ def covers(mask: Mask, manifest: Manifest) -> bool:
 def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
     """Return an object's body with masked fields replaced, without modifying the original."""
     body: Any = manifest.body
-    for mask in masks:
-        if covers(mask, manifest):
-            for pointer in mask.paths:
-                body = _mask_at(body, parse_pointer(pointer))
+    for _, pointer in _pointers_for(manifest, masks):
+        body = _mask_at(body, parse_pointer(pointer))
     assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
     return body
 
 
 def masked_values(manifest: Manifest, masks: Sequence[Mask]) -> Iterator[Any]:
     """Yield the strings, numbers and other leaves that masks hide in an object."""
-    for mask in masks:
-        if covers(mask, manifest):
-            for pointer in mask.paths:
-                yield from _leaves_at(manifest.body, parse_pointer(pointer))
+    for _, pointer in _pointers_for(manifest, masks):
+        yield from _leaves_at(manifest.body, parse_pointer(pointer))
 
 
 def _leaves_at(body: Any, tokens: tuple[str, ...]) -> Iterator[Any]:
@@ -56,11 +52,17 @@ def _leaves_at(body: Any, tokens: tuple[str, ...]) -> Iterator[Any]:
 
 def matching_paths(manifest: Manifest, masks: Sequence[Mask]) -> Iterator[tuple[Mask, str]]:
     """Yield each path that hides something in an object, with its mask."""
+    for mask, pointer in _pointers_for(manifest, masks):
+        if _mask_at(manifest.body, parse_pointer(pointer)) != manifest.body:
+            yield mask, pointer
+
+
+def _pointers_for(manifest: Manifest, masks: Sequence[Mask]) -> Iterator[tuple[Mask, str]]:
+    """Yield each JSON pointer of the masks that apply to an object, with its mask."""
     for mask in masks:
         if covers(mask, manifest):
             for pointer in mask.paths:
-                if _mask_at(manifest.body, parse_pointer(pointer)) != manifest.body:
-                    yield mask, pointer
+                yield mask, pointer
 
 
 def _mask_at(body: Any, tokens: tuple[str, ...]) -> Any:
