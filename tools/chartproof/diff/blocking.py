@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.source.loader import read_metadata
-from chartproof.diff.change import Change, Level, needed_version
+from chartproof.diff.change import Change, Level, is_bumped_to, needed_version
 from chartproof.diff.loss import deletes_storage
 from chartproof.semver import Version
 
@@ -41,7 +41,7 @@ def find_block(
 
     before, after = _folder_version(old), _folder_version(new)
     needed = needed_version(before, Level.MAJOR)
-    return Block(blocking, needed, is_lifted=after > before and after.numbers >= needed.numbers)
+    return Block(blocking, needed, is_lifted=is_bumped_to(needed, before, after))
 
 
 def _folder_version(chart: Chart) -> Version:

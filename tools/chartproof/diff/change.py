@@ -60,6 +60,11 @@ def needed_version(old: Version, level: Level) -> Version:
     return Version(*bumped.to_tuple())  # Before semver 3.0.2, `bumped` has semver's own class.
 
 
+def is_bumped_to(needed: Version, old: Version, new: Version) -> bool:
+    """Return whether `new` is above `old`, and is at least `needed` or a pre-release of it."""
+    return new > old and new.numbers >= needed.numbers
+
+
 @dataclass(frozen=True)
 class Change:
     """A change, its level and the cases it affects.

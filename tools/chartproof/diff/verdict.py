@@ -20,7 +20,14 @@ from chartproof.diff.cases import (
     select_cases,
     with_old_label,
 )
-from chartproof.diff.change import Change, Level, merge_cases, merge_key, needed_version
+from chartproof.diff.change import (
+    Change,
+    Level,
+    is_bumped_to,
+    merge_cases,
+    merge_key,
+    needed_version,
+)
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
@@ -163,7 +170,7 @@ class Verdict:
         old, new = Version.read(self.old.version), Version.read(self.new.version)
         if not (old and new and self.needed):
             return False
-        return new > old and new.numbers >= self.needed.numbers
+        return is_bumped_to(self.needed, old, new)
 
     @property
     def is_refused(self) -> bool:
