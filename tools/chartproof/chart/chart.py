@@ -13,7 +13,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import load_case, load_cases, published_chart
+from chartproof.chart.config.file import all_cases, load_case, load_cases, published_chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.helm.kube_version import fits
@@ -249,6 +249,11 @@ class Chart:
             if entry["name"] in present
             and not any(fits(entry.get("version"), version) for version in present[entry["name"]])
         ]
+
+    @cached_property
+    def checked_cases(self) -> list[Case]:
+        """The cases that every command checks, the defaults first. Raises InputError."""
+        return all_cases(self.path)
 
     def cases(self) -> list[Case]:
         """Return the cases in ci/ and chartproof.yaml, and the environments. Raises InputError."""

@@ -68,7 +68,8 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
     Cases that are expected to fail are left out. If a case differs between the charts, and is no
     environment, both versions are returned. Raises InputError for an unknown name.
     """
-    earlier = all_cases(old.path) if old.download else old.cases()
+    # The first case is the defaults. Only a values folder deploys them, and so needs the old ones.
+    earlier = old.checked_cases if old.download else old.checked_cases[1:]
     old_cases = {case.name: case for case in earlier if is_readable(case)}
     new_cases = {case.name: case for case in all_cases(new.path)}
     masks = [*dict.fromkeys(it for case in (*earlier, *new_cases.values()) for it in case.masks)]

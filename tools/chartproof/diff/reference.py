@@ -190,7 +190,7 @@ def load_checked_out(tree: Path, path: str, revision: str) -> Chart:
         folder = Workspace(tree).resolve(tree / path)
         list(download_missing(folder))
         chart = Chart.load(folder)
-        chart.cases()
+        _ = chart.checked_cases  # Load them here, so that an error names the revision.
         return chart
     except InputError as error:
         raise type(error)(str(error).replace(f"{tree}{os.sep}", f"{revision}:")) from error
