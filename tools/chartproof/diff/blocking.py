@@ -36,7 +36,7 @@ def find_block(
         if change.is_refused or deletes_storage(change)
         if not change.is_routine and any(case in environments for case in change.cases)
     ]
-    if not (new.download and blocking):
+    if not blocking:
         return None
 
     before, after = _folder_version(old), _folder_version(new)

@@ -1,10 +1,9 @@
 """Runs every check on an upgrade and returns the verdict."""
 
 import shlex
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import chain
 from typing import NamedTuple
 
 from chartproof.chart.chart import Chart
@@ -189,74 +188,115 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
             print(change.level, change.subject, change.message)
         assert verdict.is_bump_enough
     """
-    for chart in (old, new):
-        if missing := chart.missing_dependencies:
-            names, path = ", ".join(missing), shlex.quote(str(chart.path))
-            raise InputError(
-                f"{chart.path / 'charts'}: lacks {names}: run chartproof dependencies {path}"
-            )
+    _require_subcharts(old)
+    _require_subcharts(new)
 
-    selection = selection or CaseSelection()
-    pairs, not_compared, masks = select_cases(old, new, selection)
-    environments = [pair for pair in pairs if pair.is_environment]
-    edited = [pair.new.name for pair in environments if pair.is_edited]
+    comparison = _Comparison(old, new, selection or CaseSelection())
+    comparison.compare_selected_cases()
+    return _rate_values_folder(comparison) if new.download else _rate_chart(comparison)
 
-    skipped: list[Skipped] = []
-    by_case: list[tuple[str, Sequence[Change]]] = []
-    outcomes = parallel_map(partial(_compare_pair, old, new, masks), pairs)
-    for pair, outcome in zip(pairs, outcomes, strict=True):
-        if outcome.skipped:
-            (not_compared if pair.is_environment else skipped).append(outcome.skipped)
-        else:
-            by_case.append((pair.new.name, outcome.changes))
-    upgrades = [outcome.upgrade for outcome in outcomes if outcome.upgrade]
 
-    chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, upgrades)]
+def _require_subcharts(chart: Chart) -> None:
+    if missing := chart.missing_dependencies:
+        names, path = ", ".join(missing), shlex.quote(str(chart.path))
+        raise InputError(
+            f"{chart.path / 'charts'}: lacks {names}: run chartproof dependencies {path}"
+        )
 
-    unreached: list[Lines] = []
-    without_effect: list[Lines] = []
-    # For a values folder, no other values matter than those of its own cases.
-    if not new.download and _may_render_differently(old, new):
-        extra_cases = ExtraCases(old, new, [pair.old for pair in pairs if is_readable(pair.old)])
-        found = extra_cases.find() if selection.is_whole else ()
-        for extra in chain(_without_edits(environments), found):
-            upgrade, changes = _compare_extra_case(old, new, masks, extra)
-            known = [it for name, earlier in by_case if name not in edited for it in earlier]
+
+class _Comparison:
+    """Compares two charts case by case, and collects the results for a verdict."""
+
+    def __init__(self, old: Chart, new: Chart, selection: CaseSelection) -> None:
+        self.old, self.new, self.selection = old, new, selection
+        self.pairs, self.not_compared, self.masks = select_cases(old, new, selection)
+        self.environments = [pair for pair in self.pairs if pair.is_environment]
+        self.edited = [pair.new.name for pair in self.environments if pair.is_edited]
+
+        self.by_case: list[tuple[str, Sequence[Change]]] = []
+        self.upgrades: list[Upgrade] = []
+        self.skipped: list[Skipped] = []
+        self.withheld: list[str] = []
+
+    def compare_selected_cases(self) -> None:
+        """Compare the charts' own cases, or those that the user chose."""
+        outcomes = parallel_map(partial(_compare_pair, self.old, self.new, self.masks), self.pairs)
+        for pair, outcome in zip(self.pairs, outcomes, strict=True):
+            if outcome.skipped:
+                (self.not_compared if pair.is_environment else self.skipped).append(outcome.skipped)
+            else:
+                self.by_case.append((pair.new.name, outcome.changes))
+            if outcome.upgrade:
+                self.upgrades.append(outcome.upgrade)
+            if outcome.withheld:
+                self.withheld.append(outcome.withheld)
+
+    def compare_extra_cases(self, extras: Iterable[ExtraCase]) -> None:
+        """Compare further cases, and keep those that show something new."""
+        for extra in extras:
+            upgrade, changes = _compare_extra_case(self.old, self.new, self.masks, extra)
+            known = [it for name, own in self.by_case if name not in self.edited for it in own]
             if changes := _worth_showing(changes, extra, known):
-                by_case.append((extra.case.name, changes))
-            if upgrade is not None:
-                upgrades.append(upgrade)
-        if selection.is_whole:
-            unreached, without_effect = _unexplained_lines(extra_cases, by_case)
+                self.by_case.append((extra.case.name, changes))
+            if upgrade:
+                self.upgrades.append(upgrade)
 
-    compared = [name for name, _ in by_case]
-    images = [
-        change for _, changes in by_case for change in changes if change.rule == IMAGE_CHANGES
-    ]
-    chart_changes = [change for change in chart_changes if not _repeats_image(change, images)]
+    def verdict(self, chart_changes: Sequence[Change]) -> Verdict:
+        """Merge the cases' changes with those to Chart.yaml and the values, and hide secrets."""
+        images = [it for _, own in self.by_case for it in own if it.rule == IMAGE_CHANGES]
+        chart_changes = [change for change in chart_changes if not _repeats_image(change, images)]
+        by_case = [*self.by_case, ("", chart_changes)]
 
-    secrets = collect_secrets(
-        [release for it in upgrades for release in (it.old, it.baseline, it.new)],
-        masks,
-        [case.values for pair in environments for case in (pair.old, pair.new)],
-    )
-    by_case.append(("", chart_changes))
-    if masks:  # Merging redacts single lines, after which a masked text would no longer be found.
-        by_case = [(name, [without_secrets(it, secrets) for it in own]) for name, own in by_case]
-    merged = [without_secrets(change, secrets) for change in merge_cases(by_case)]
-    return Verdict(
-        old,
-        new,
-        merged,
-        compared,
-        skipped,
-        unreached,
-        without_effect,
-        edited=edited,
-        not_compared=not_compared,
-        withheld=[without_known(it.withheld, secrets) for it in outcomes if it.withheld],
-        block=find_block(old, new, merged, [pair.new.name for pair in environments]),
-    )
+        secrets = collect_secrets(
+            [release for it in self.upgrades for release in (it.old, it.baseline, it.new)],
+            self.masks,
+            [case.values for pair in self.environments for case in (pair.old, pair.new)],
+        )
+        hide = partial(without_secrets, secrets=secrets)
+        # Merging redacts single lines, after which a masked text would no longer be found.
+        if self.masks:
+            by_case = [(name, [*map(hide, own)]) for name, own in by_case]
+
+        return Verdict(
+            self.old,
+            self.new,
+            changes=[*map(hide, merge_cases(by_case))],
+            cases=[name for name, _ in self.by_case],
+            skipped=self.skipped,
+            edited=self.edited,
+            not_compared=self.not_compared,
+            withheld=[without_known(error, secrets) for error in self.withheld],
+        )
+
+
+def _rate_values_folder(comparison: _Comparison) -> Verdict:
+    """Rate an upgrade for one team, to whom no other values matter than its own."""
+    old, new = comparison.old, comparison.new
+    chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, comparison.upgrades)]
+    verdict = comparison.verdict(chart_changes)
+
+    environments = [pair.new.name for pair in comparison.environments]
+    return replace(verdict, block=find_block(old, new, verdict.changes, environments))
+
+
+def _rate_chart(comparison: _Comparison) -> Verdict:
+    """Rate an upgrade for all users of a chart, who may have values that no case has."""
+    old, new = comparison.old, comparison.new
+    chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, comparison.upgrades)]
+    if not _may_render_differently(old, new):
+        return comparison.verdict(chart_changes)
+
+    comparison.compare_extra_cases(_without_edits(comparison.environments))
+    if not comparison.selection.is_whole:
+        return comparison.verdict(chart_changes)
+
+    tried = [pair.old for pair in comparison.pairs if is_readable(pair.old)]
+    extra_cases = ExtraCases(old, new, tried)
+    comparison.compare_extra_cases(extra_cases.find())
+
+    verdict = comparison.verdict(chart_changes)
+    unreached, without_effect = _unexplained_lines(extra_cases, comparison.by_case)
+    return replace(verdict, unreached=unreached, without_effect=without_effect)
 
 
 def _unexplained_lines(
