@@ -547,6 +547,7 @@ def test_only_a_version_that_is_gone_from_a_registry_is_excused(
     with registry(tmp_path / "registry", certificate=certificate) as host:
         upgrade_and_shrink(f"oci://{host}")
         assert diff().code == 0
+        assert "Check the subchart's name and version" in diff("--strict").err
 
         old = tmp_path / "web-1.0.0.tgz"
         old.write_bytes(archive())

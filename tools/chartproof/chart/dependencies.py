@@ -143,7 +143,7 @@ def _advice(repository: str, reason: str) -> list[str]:
         ]
     if "unknown authority" in reason:
         return ["If the server uses your company's CA, add that CA to the system's trust store."]
-    if re.search("can't get a valid version|version .* not found", reason):
+    if _VERSION_IS_GONE.search(reason) or re.search("version .* not found", reason):
         return ["Check the subchart's name and version in Chart.yaml."]
 
     run = "run" if helm_cli.is_installed() else "install Helm and run"
