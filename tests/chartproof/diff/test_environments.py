@@ -10,7 +10,7 @@ import pytest
 
 from chartproof.chart.helm.archive import pack_files
 from tests.support.certificates import Authority
-from tests.support.clones import commit
+from tests.support.clones import commit, git
 from tests.support.command_line import Ended, Run
 from tests.support.files import write
 from tests.support.servers import registry
@@ -230,6 +230,21 @@ def test_only_a_major_bump_lifts_the_block_and_only_once(diff: Run) -> None:
     assert "set the version in shop/Chart.yaml to 0.3.0" in diff().out
 
 
+def test_branch_is_not_blocked_for_what_main_changed_after_the_fork(chartproof: Run) -> None:
+    commit(HERE)
+    git(HERE, "branch", "more-replicas")
+    set_prod(size="20Gi")
+    commit(HERE)
+    git(HERE, "switch", "more-replicas")
+    set_prod(replicas=3)
+    commit(HERE)
+
+    code, out, _ = chartproof("diff", "--changed-since=main")
+
+    assert code == 0
+    assert "spec.replicas: 2 -> 3" in out
+
+
 def test_given_values_go_to_both_sides(diff: Run) -> None:
     commit(HERE)
     set_prod(size="20Gi")
@@ -395,6 +410,16 @@ def test_refusal_of_a_masked_value_is_only_in_the_log(diff: Run, before: str, af
         assert code == 1
         assert "marker" not in out
         assert "invalid dsn bad-marker" in err
+
+
+def test_old_and_new_password_are_hidden_inside_another_field(diff: Run) -> None:
+    set_prod(password="marker-old", dsn="shop/marker-old@db")
+    commit(HERE)
+    set_prod(password="marker-new", dsn="shop/marker-new@db")
+
+    for _, out, err in in_every_format(diff):
+        assert "marker" not in out + err
+        assert "shop/(hidden)@db" in out
 
 
 def test_error_reaches_the_log_from_a_child_process(diff: Run) -> None:
