@@ -32,6 +32,11 @@ def spec(**fields: Any) -> dict[str, Any]:
     return {"spec": fields}
 
 
+def balancer_of_class(name: str | None) -> dict[str, Any]:
+    return spec(type="LoadBalancer", loadBalancerClass=name)
+
+
+BALANCER = spec(type="LoadBalancer")
 CLAIM = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "1Gi"}}}}
 
 
@@ -99,6 +104,16 @@ CLAIM = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"stor
             ["data.b", "immutable"],
         ),
         ("v1 ConfigMap", {"data": {"a": "1"}}, {"data": {"a": "2"}, "immutable": True}, []),
+        ("v1 Service", BALANCER, balancer_of_class("a"), ["spec.loadBalancerClass"]),
+        ("v1 Service", balancer_of_class("a"), balancer_of_class("b"), ["spec.loadBalancerClass"]),
+        ("v1 Service", balancer_of_class("a"), BALANCER, ["spec.loadBalancerClass"]),
+        ("v1 Service", BALANCER, balancer_of_class(None), []),
+        ("v1 Service", spec(), balancer_of_class("a"), []),
+        ("v1 Service", balancer_of_class("a"), spec(type="NodePort"), []),
+        ("v1 Service", spec(clusterIP="None"), BALANCER, ["spec.clusterIP"]),
+        ("v1 Service", spec(clusterIP="None"), spec(type="NodePort"), ["spec.clusterIP"]),
+        ("v1 Service", spec(clusterIP="None"), spec(type="ClusterIP"), []),
+        ("v1 Service", spec(clusterIP="10.0.0.1"), BALANCER, []),
         ("v1 Service", spec(clusterIP="10.0.0.1"), spec(), []),
         ("v1 Service", spec(clusterIP="None"), spec(clusterIP="10.0.0.1"), ["spec.clusterIP"]),
         (

@@ -52,16 +52,24 @@ def _refused(pair: Pair, change: FieldChange, message: str) -> Change:
 
 
 def _is_locked(pair: Pair, change: FieldChange) -> bool:
-    """Return whether a change hits the data of an immutable Secret or ConfigMap, or a clusterIP."""
-    old, new = pair.old.body, pair.new.body
-    if pair.old.kind in ("Secret", "ConfigMap") and old.get("immutable") is True:
+    """Return whether a change hits a field that the object's other fields make immutable."""
+    if pair.old.kind in ("Secret", "ConfigMap") and pair.old.body.get("immutable") is True:
         return change.path[0] in ("immutable", "data", "binaryData")
+    return pair.old.kind == "Service" and _is_locked_in_service(pair, change)
 
-    if pair.old.kind != "Service" or change.path != ("spec", "clusterIP"):
+
+def _is_locked_in_service(pair: Pair, change: FieldChange) -> bool:
+    old_type, new_type = (dig(side.body, "spec", "type") for side in pair)
+    was_set, is_set = (value not in (MISSING, None, "") for value in (change.old, change.new))
+
+    if change.path == ("spec", "loadBalancerClass"):
+        return old_type == new_type == "LoadBalancer" and (was_set or is_set)
+    if change.path != ("spec", "clusterIP") or "ExternalName" in (old_type, new_type):
         return False
-    # A Service keeps its address even if the field is removed.
-    is_alias = "ExternalName" in (dig(old, "spec", "type"), dig(new, "spec", "type"))
-    return not is_alias and change.new not in (MISSING, None, "")
+
+    # A Service keeps its clusterIP even if the field is removed, so a headless one stays headless.
+    needs_address = new_type in ("LoadBalancer", "NodePort")
+    return is_set or (change.old == "None" and needs_address)
 
 
 def _growth(pair: Pair, change: FieldChange) -> int:
