@@ -20,6 +20,14 @@ from tests.support.web_server import Site, index, serving
 HERE = Path()
 FORMATS = ("text", "markdown", "json")
 TEMPLATE = """\
+{{- if and .Values.existingSecret .Release.IsUpgrade }}
+  {{- if not (lookup "v1" "Secret" .Release.Namespace .Values.existingSecret) }}
+    {{- fail "provide your current passwords" }}
+  {{- end }}
+{{- end }}
+{{- if and .Values.exclusive (lookup "v1" "Secret" .Release.Namespace "web") }}
+  {{- fail "already installed" }}
+{{- end }}
 {{- if contains "bad" .Values.dsn }}{{ fail (print "invalid dsn " .Values.dsn) }}{{ end }}
 {{- if contains "bad" .Values.password }}
   {{- fail (printf "weak: %q" .Values.password) }}
@@ -362,7 +370,8 @@ def test_environment_that_becomes_a_new_install_is_not_compared(diff: Run, setti
     ("before", "after", "error"),
     [
         ({"dsn": "bad"}, {}, "invalid dsn bad"),
-        ({"once": True}, {"once": True, "size": "1Gi"}, "cannot upgrade"),
+        ({"once": True}, {"once": True, "unused": 1}, "cannot upgrade"),
+        ({"exclusive": True}, {"exclusive": True, "size": "1Gi"}, "already installed"),
     ],
 )
 def test_environment_that_failed_before_is_not_compared_and_its_error_is_logged(
@@ -378,6 +387,74 @@ def test_environment_that_failed_before_is_not_compared_and_its_error_is_logged(
     assert out.endswith("1 chart: 1 not compared\n")
     assert error in err
     assert error not in out
+
+
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [({"existingSecret": "mine"}, "current passwords"), ({"once": True}, "cannot upgrade")],
+)
+@pytest.mark.parametrize(
+    ("edit", "expected_code", "report"),
+    [({"size": "20Gi"}, 1, "is immutable"), ({"replicas": 3}, 0, "spec.replicas: 2 -> 3")],
+)
+def test_environment_that_refuses_every_upgrade_is_compared_as_two_installs(
+    diff: Run,
+    values: dict[str, Any],
+    error: str,
+    edit: dict[str, Any],
+    expected_code: int,
+    report: str,
+) -> None:
+    set_prod(**values)
+    commit(HERE)
+    set_prod(**values, **edit)
+
+    code, out, err = diff()
+
+    assert code == expected_code
+    assert report in out
+    assert "not compared: prod, because even an upgrade that changes nothing fails" in out
+    assert "Only two installs were compared" in out
+    assert error in err
+    assert error not in out
+
+
+def test_two_installs_do_not_blame_an_edit_for_generated_values(diff: Run) -> None:
+    secret = """
+{{- $installed := lookup "v1" "Secret" .Release.Namespace "generated" }}
+apiVersion: v1
+kind: Secret
+metadata: {name: generated}
+data:
+  kept: {{ dig "data" "kept" (randAlphaNum 12 | b64enc) $installed }}
+  renewed: {{ randAlphaNum 12 | b64enc }}
+"""
+    write(Path("web"), {**chart_files(), "templates/secret.yaml": secret})
+    set_prod("web", once=True)
+    commit(HERE)
+    set_prod("web", once=True, replicas=3)
+
+    out = diff().out
+
+    assert "verdict: patch (1 patch)" in out
+    assert "info   Secret/generated data.renewed: is replaced" in out
+    assert "data.kept" not in out
+
+
+@pytest.mark.parametrize("settings", [MASK, ""], ids=["masked", "unmasked"])
+def test_value_that_the_install_refuses_too_blocks_and_is_in_no_format(
+    diff: Run, settings: str
+) -> None:
+    configure(settings)
+    set_prod(existingSecret="mine")
+    commit(HERE)
+    set_prod(existingSecret="mine", dsn="bad-marker")
+
+    for code, out, err in in_every_format(diff):
+        assert code == 1
+        assert "marker" not in out
+        assert "current passwords" in err
+        assert "invalid dsn" in out + err
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from chartproof.comparison import MISSING, FieldChange, field_changes
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource
 from chartproof.diff.redaction import is_secret_name, redacted
-from chartproof.diff.upgrade import Upgrade, applied_objects, render_parsed, render_upgrade
+from chartproof.diff.upgrade import Upgrade, applied_objects, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath, fields
 
@@ -105,9 +105,9 @@ class _Comparison:
 
     @cached_property
     def _second_upgrade_changes(self) -> Differences:
-        old, new = self.upgrade.old, self.upgrade.new
+        new = self.upgrade.new
         try:
-            return self._changes_in(render_upgrade(old, new.chart, new.values, variant=1))
+            return self._changes_in(render_parsed(new.chart, new.values, new.options, variant=1))
         except ChartproofError:
             return {}
 

@@ -22,7 +22,12 @@ REUSE_VALUES = "reuse-values-fails"
 
 
 def render_failure(
-    error: ChartproofError, installed: Release, new: Chart, values: Mapping[str, Any]
+    error: ChartproofError,
+    installed: Release,
+    new: Chart,
+    values: Mapping[str, Any],
+    *,
+    as_install: bool,
 ) -> Change:
     """Turn the error of an upgrade to the `new` chart and `values` into a change.
 
@@ -46,7 +51,8 @@ def render_failure(
     message = f"{summary}: {first}"
     change = Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
 
-    if _problem(error, new) == _upgrade_problem(installed, installed.chart, installed.values):
+    routine = _upgrade_problem(installed, installed.chart, installed.values, as_install=as_install)
+    if _problem(error, new) == routine:
         return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
     return change
 
@@ -97,9 +103,11 @@ def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> ChartproofError
     return None
 
 
-def _upgrade_problem(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
+def _upgrade_problem(
+    installed: Release, chart: Chart, values: Mapping[str, Any], *, as_install: bool = False
+) -> str | None:
     try:
-        render_upgrade(installed, chart, values)
+        render_upgrade(installed, chart, values, as_install=as_install)
     except ChartproofError as error:
         return _problem(error, chart)
     return None

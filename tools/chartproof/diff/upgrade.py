@@ -40,30 +40,33 @@ class Upgrade:
 
 def simulate_install(chart: Chart, case: Case) -> Release:
     """Render a case as an install, with `now` in the past. Raises the same errors as `render`."""
-    return render_parsed(chart, case.values, replace(case.options, is_upgrade=False))
+    return render_parsed(chart, case.values, replace(case.options, is_upgrade=False, revision=1))
 
 
-def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
+def simulate_upgrade(
+    installed: Release, chart: Chart, case: Case, *, as_install: bool = False
+) -> Upgrade:
     """Render a case's values as an upgrade of `installed`. Raises the same errors as `render`."""
-    new = render_upgrade(installed, chart, case.values)
-    baseline = _render_baseline(installed)
+    new = render_upgrade(installed, chart, case.values, as_install=as_install)
+    baseline = _render_baseline(installed, as_install=as_install)
     routine, objects = split_upgrade(_objects(installed), _objects(baseline), _objects(new))
     hooks = pair_hooks(_hooks(baseline), _hooks(new))
     return Upgrade(installed, baseline, new, objects, routine, hooks)
 
 
 def render_upgrade(
-    installed: Release, chart: Chart, values: Mapping[str, Any], variant: int = 0
+    installed: Release, chart: Chart, values: Mapping[str, Any], *, as_install: bool = False
 ) -> Release:
     """Render an upgrade of `installed`, in which `lookup` finds the installed objects.
 
+    With `as_install`, the templates see `.Release.IsInstall`, and so skip their upgrade checks.
     Raises the same errors as `render`.
     """
     objects = installed.options.objects
     if _may_look_up(chart) or "lookup" in json.dumps(values):
         objects = (*objects, *_as_stored(installed))
-    options = replace(installed.options, is_upgrade=True, revision=2, objects=objects)
-    return render_parsed(chart, values, options, variant)
+    options = replace(installed.options, is_upgrade=not as_install, revision=2, objects=objects)
+    return render_parsed(chart, values, options)
 
 
 def render_parsed(
@@ -73,7 +76,8 @@ def render_parsed(
 
     Raises the same errors as `render`.
     """
-    release = render_pinned(chart, values, options, Draw(options.is_upgrade, variant))
+    is_after_install = options.is_upgrade or options.revision > 1
+    release = render_pinned(chart, values, options, Draw(is_after_install, variant))
     release.parse()
     return release
 
@@ -88,10 +92,10 @@ def applied_objects(release: Release) -> list[Manifest]:
     ]
 
 
-def _render_baseline(installed: Release) -> Release:
+def _render_baseline(installed: Release, *, as_install: bool) -> Release:
+    chart = installed.chart.without_schema  # The install has already validated these values.
     try:
-        # The install has already validated these values.
-        return render_upgrade(installed, installed.chart.without_schema, installed.values)
+        return render_upgrade(installed, chart, installed.values, as_install=as_install)
     except ChartproofError:  # Don't blame the new chart for the old one's errors.
         return installed
 

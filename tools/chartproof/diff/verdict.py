@@ -76,13 +76,14 @@ _MAX_TRIAL_CASES = 6
 class _Outcome(NamedTuple):
     """The result of one case. `upgrade` is None if either side fails to render.
 
-    `withheld` is an error that the report may not show.
+    A `skipped` case still has a result if two installs were compared in place of its upgrade.
+    `withheld` are errors that the report may not show.
     """
 
     upgrade: Upgrade | None = None
     changes: Sequence[Change] = ()
     skipped: Skipped | None = None
-    withheld: str = ""
+    withheld: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -224,12 +225,11 @@ class _Comparison:
         for pair, outcome in zip(self.pairs, outcomes, strict=True):
             if outcome.skipped:
                 (self.not_compared if pair.is_environment else self.skipped).append(outcome.skipped)
-            else:
+            if outcome.upgrade or outcome.changes:
                 self.by_case.append((pair.new.name, outcome.changes))
             if outcome.upgrade:
                 self.upgrades.append(outcome.upgrade)
-            if outcome.withheld:
-                self.withheld.append(outcome.withheld)
+            self.withheld += outcome.withheld
 
     def compare_extra_cases(self, extras: Iterable[ExtraCase]) -> None:
         """Compare further cases, and keep those that show something new."""
@@ -399,10 +399,7 @@ def _is_reported(change: Change, reported: set[str]) -> bool:
 
 
 def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair) -> _Outcome:
-    """Compare a case, and keep an environment's errors out of the report where that is needed.
-
-    A failed render has no objects in which to find the masked values, and its error can quote one.
-    """
+    """Compare a case, and keep an environment's errors out of the report where that is needed."""
     outcome = _compare_case(old, new, masks, pair)
     if outcome.upgrade or not pair.is_environment:
         return outcome
@@ -410,30 +407,65 @@ def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair)
     name = pair.new.name
     if outcome.skipped:
         skipped = Skipped(name, f"the old chart rejects its earlier values. {_SEE_THE_LOG}")
-        return _Outcome(skipped=skipped, withheld=f"{name}: {outcome.skipped.reason}")
+        return _Outcome(skipped=skipped, withheld=[f"{name}: {outcome.skipped.reason}"])
 
     (failure,) = outcome.changes
-    error = "\n".join((f"{name}: {failure.message}", *failure.notes))
     if failure.is_routine:
-        skipped = Skipped(name, f"even an upgrade that changes nothing fails. {_SEE_THE_LOG}")
-        return _Outcome(skipped=skipped, withheld=error)
+        return _compare_installs(old, new, masks, pair, _log_entry(pair, failure))
+    return _report_refusal(failure, masks, pair)
+
+
+def _compare_installs(
+    old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair, upgrade_error: str
+) -> _Outcome:
+    """Compare two installs of an environment whose chart refuses every upgrade.
+
+    Often the chart only misses a Secret that the real cluster has. But the refusal may be real, so
+    the upgrade still counts as not compared.
+    """
+    name, reason = pair.new.name, "even an upgrade that changes nothing fails"
+    outcome = _compare_case(old, new, masks, pair, as_install=True)
+    if not outcome.upgrade:
+        (failure,) = outcome.changes
+        if failure.is_routine:
+            skipped = Skipped(name, f"{reason}. {_SEE_THE_LOG}")
+            return _Outcome(skipped=skipped, withheld=[upgrade_error])
+        outcome = _report_refusal(failure, masks, pair)
+
+    instead = "Only two installs were compared, one before and one after your change"
+    skipped = Skipped(name, f"{reason}. {_SEE_THE_LOG}. {instead}")
+    return outcome._replace(skipped=skipped, withheld=[upgrade_error, *outcome.withheld])
+
+
+def _report_refusal(failure: Change, masks: Sequence[Mask], pair: CasePair) -> _Outcome:
+    """Report that an environment fails to render, without showing a secret.
+
+    A failed render has no objects in which to find the masked values, and its error can quote one.
+    """
     if not masks:
         added = added_strings(pair.old.values, pair.new.values)
         return _Outcome(changes=[without_secrets(failure, added)])
 
     message = f"the chart refuses the upgrade, and may quote a masked value. {_SEE_THE_LOG}"
-    return _Outcome(changes=[replace(failure, message=message, notes=())], withheld=error)
+    refusal = replace(failure, message=message, notes=())
+    return _Outcome(changes=[refusal], withheld=[_log_entry(pair, failure)])
 
 
-def _compare_case(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair) -> _Outcome:
+def _log_entry(pair: CasePair, failure: Change) -> str:
+    return "\n".join((f"{pair.new.name}: {failure.message}", *failure.notes))
+
+
+def _compare_case(
+    old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair, *, as_install: bool = False
+) -> _Outcome:
     try:
         installed = simulate_install(old, pair.old)
     except ChartproofError as error:
         return _Outcome(skipped=Skipped(pair.new.name, format_error(error, old)))
     try:
-        upgrade = simulate_upgrade(installed, new, pair.new)
+        upgrade = simulate_upgrade(installed, new, pair.new, as_install=as_install)
     except ChartproofError as error:
-        failure = render_failure(error, installed, new, pair.new.values)
+        failure = render_failure(error, installed, new, pair.new.values, as_install=as_install)
         return _Outcome(changes=[without_secrets(failure, collect_secrets([installed], masks))])
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
