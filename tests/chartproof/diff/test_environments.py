@@ -90,8 +90,9 @@ def chart_files(version: str = "1.0.0") -> dict[str, str]:
     }
 
 
-def archive(version: str = "1.0.0") -> bytes:
-    return pack_files((f"web/{name}", text.encode()) for name, text in chart_files(version).items())
+def archive(version: str = "1.0.0", changed_files: dict[str, str] | None = None) -> bytes:
+    files = chart_files(version) | (changed_files or {})
+    return pack_files((f"web/{name}", text.encode()) for name, text in files.items())
 
 
 def depend_on(version: str, repository: str = "https://charts.invalid") -> None:
@@ -198,6 +199,68 @@ def test_summary_of_an_edit_shows_the_restarts_unfolded(diff: Run) -> None:
     unfolded, _, _ = diff("--output=markdown").out.partition("<details>")
 
     assert "`StatefulSet/db` | its 2 pods are replaced" in unfolded
+
+
+def bump_chart(changed_files: dict[str, str]) -> None:
+    """Move the values folder to version 1.0.1 of the chart, in which some files differ."""
+    depend_on("1.0.1")
+    Path("shop/charts/web-1.0.1.tgz").write_bytes(archive("1.0.1", changed_files))
+
+
+def reported_rules(diff: Run) -> dict[str, list[str]]:
+    """Return the rule of each reported change, with the change's cases."""
+    (compared,) = json.loads(diff("--output=json").out)["compared"]
+    return {change["rule"]: change["cases"] for change in compared["changes"]}
+
+
+def test_chart_bump_shows_the_restarts_unfolded_and_no_value_that_the_team_does_not_set(
+    diff: Run,
+) -> None:
+    commit(HERE)
+    subchart = "dependencies: [{name: common, version: 1.0.0}]\n"
+    bump_chart(
+        {
+            "Chart.yaml": chart_files("1.0.1")["Chart.yaml"] + subchart + "appVersion: 2.0.0",
+            "charts/common/Chart.yaml": "apiVersion: v2\nname: common\nversion: 1.0.0",
+            "values.yaml": json.dumps({**DEFAULTS, "dsn": "other", "region": "north"}),
+            "values.schema.json": json.dumps({"required": ["region"]}),
+        }
+    )
+
+    unfolded, _, _ = diff("--output=markdown").out.partition("<details>")
+
+    assert "verdict: patch (1 patch)" in unfolded
+    assert "`StatefulSet/db` | its 2 pods are replaced" in unfolded
+    assert "reuse-values" not in unfolded
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "rules"),
+    [
+        ({"once": False}, {"once": False}, {"value-removed": ["prod"]}),
+        ({}, {"once": True}, {"value-removed": ["prod"]}),
+        ({"once": False}, {}, {}),
+    ],
+)
+def test_value_that_the_new_chart_drops_is_named_only_if_the_new_values_set_it(
+    diff: Run, before: dict[str, Any], after: dict[str, Any], rules: dict[str, list[str]]
+) -> None:
+    set_prod(**before)
+    commit(HERE)
+    set_prod(**after)
+    defaults = {key: value for key, value in DEFAULTS.items() if key != "once"}
+    template = TEMPLATE.replace(".Values.once", "false")
+    bump_chart({"values.yaml": json.dumps(defaults), "templates/web.yaml": template})
+
+    assert reported_rules(diff) == rules
+
+
+def test_chart_bump_names_a_deprecation_and_dropped_kubernetes_versions(diff: Run) -> None:
+    commit(HERE)
+    support = "deprecated: true\nkubeVersion: '>=1.20.0-0'"
+    bump_chart({"Chart.yaml": chart_files("1.0.1")["Chart.yaml"] + support})
+
+    assert reported_rules(diff).keys() == {"chart-deprecated", "kubernetes-dropped"}
 
 
 def test_block_shows_in_every_format_and_for_one_pair(diff: Run, chartproof: Run) -> None:

@@ -63,8 +63,8 @@ def _parts(verdict: Verdict) -> Iterator[tuple[str, str]]:
 
     changes = entries(verdict)
     specific = [change for change in changes if not change.is_routine]
-    # After an edit of an environment, the reader wants to see the restarts, which are patches.
-    folded = Level.NONE if verdict.edited else Level.PATCH
+    # A reader who deploys these values wants to see the restarts, which are patches.
+    folded = Level.NONE if verdict.edited or verdict.new.download else Level.PATCH
     for row in _table([change for change in specific if change.level > folded], verdict):
         yield row, ""
     patches = [change for change in specific if change.level <= folded]

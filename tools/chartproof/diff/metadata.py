@@ -15,10 +15,15 @@ _OLDEST_MINOR, _NEWEST_MINOR = 16, 60
 
 def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare the Chart.yaml of two charts."""
-    yield from _identity_changes(old, new)
-    yield from _kube_version_changes(old, new)
+    yield from support_changes(old, new)
     yield from _app_version_changes(old, new)
     yield from _subchart_changes(old, new)
+
+
+def support_changes(old: Chart, new: Chart) -> Iterator[Change]:
+    """Compare what concerns a release with any values: the name, deprecation and kubeVersion."""
+    yield from _identity_changes(old, new)
+    yield from _kube_version_changes(old, new)
 
 
 def _identity_changes(old: Chart, new: Chart) -> Iterator[Change]:

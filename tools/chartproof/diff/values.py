@@ -1,12 +1,14 @@
 """Finds removed, renamed and added values, and changed defaults."""
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from difflib import SequenceMatcher
 from functools import partial
 from typing import Any
 
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
 from chartproof.chart.values import paths
 from chartproof.comparison import MISSING, FieldChange, changes, maps
 from chartproof.diff.change import VALUES, Change, Level
@@ -51,6 +53,16 @@ def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterat
         count = sum(not (value and isinstance(value, Mapping)) for _, value in candidates)
         message = "one is new" if count == 1 else f"{count} are new"
         yield Change("value-added", Level.MINOR, VALUES, message, fields=added)
+
+
+def removed_values_in_use(rated: Iterable[Change], cases: Sequence[Case]) -> Iterator[Change]:
+    """Narrow `value_changes` to the removed values that a case sets, and name those cases."""
+    for change in rated:
+        field = change.fields[0]
+        if field.new is not MISSING:
+            continue
+        if names := tuple(case.name for case in cases if field.path in dict(paths(case.values))):
+            yield replace(change, cases=names)
 
 
 def _defaults(chart: Chart) -> Mapping[str, Any]:

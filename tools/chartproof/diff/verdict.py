@@ -31,16 +31,21 @@ from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
 from chartproof.diff.extra_cases import ExtraCase, ExtraCases
-from chartproof.diff.failures import find_reuse_values_failure, format_error, render_failure
+from chartproof.diff.failures import (
+    REUSE_VALUES,
+    find_reuse_values_failure,
+    format_error,
+    render_failure,
+)
 from chartproof.diff.invalid import find_invalid_objects
 from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
-from chartproof.diff.metadata import metadata_changes
+from chartproof.diff.metadata import metadata_changes, support_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
 from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
 from chartproof.diff.schema import schema_changes
 from chartproof.diff.secrets import added_strings, collect_secrets, without_known, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
-from chartproof.diff.values import value_changes
+from chartproof.diff.values import removed_values_in_use, value_changes
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
@@ -272,11 +277,15 @@ class _Comparison:
 def _rate_values_folder(comparison: _Comparison) -> Verdict:
     """Rate an upgrade for one team, to whom no other values matter than its own."""
     old, new = comparison.old, comparison.new
-    chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, comparison.upgrades)]
+    cases = [pair.new for pair in comparison.pairs if is_readable(pair.new)]
+    defaults = value_changes(old, new, comparison.upgrades[:_MAX_TRIAL_CASES])
+    chart_changes = [*support_changes(old, new), *removed_values_in_use(defaults, cases)]
     verdict = comparison.verdict(chart_changes)
 
+    # The team passes its values files to every upgrade, so it has no use for `--reuse-values`.
+    changes = [change for change in verdict.changes if change.rule != REUSE_VALUES]
     environments = [pair.new.name for pair in comparison.environments]
-    return replace(verdict, block=find_block(old, new, verdict.changes, environments))
+    return replace(verdict, changes=changes, block=find_block(old, new, changes, environments))
 
 
 def _rate_chart(comparison: _Comparison) -> Verdict:
