@@ -164,15 +164,18 @@ def line_of(text: str, path: Sequence[str | int]) -> int:
 
     If the path doesn't exist, return the line of its deepest ancestor that does.
     """
-    nodes = _compose_all(text)
-    line = 1
+    return [1, *lines_along(text, path)][-1]
 
+
+def lines_along(text: str, path: Sequence[str | int]) -> Iterator[int]:
+    """Yield the 1-based line of each step of `path`, as far as the path exists."""
+    nodes = _compose_all(text)
     for step in path:
         children = [child for node in nodes if (child := _child(node, step))]
         if not children:
             break
         line, nodes = children[-1][0], [node for _, node in children]
-    return line
+        yield line
 
 
 def _child(node: Node | None, step: str | int) -> tuple[int, Node] | None:

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof import render
+from chartproof import Chart, render
 from tests.support.inline import write_chart
 
 VOLUMES = """{{- define "%s" -}}
@@ -60,3 +60,61 @@ def test_repeated_key_has_a_line_only_if_the_lines_above_tell_which(
     release = render(write_chart(tmp_path, {"templates/map.yaml": template}), {})
     file, found = release.get("ConfigMap", "web").origin(("data", "mode"))
     assert (file.name, found) == ("map.yaml", line)
+
+
+def test_cpu_request_of_our_consumer_is_traced_to_the_workers_resources() -> None:
+    chart = Chart.load(Path(__file__).parents[3] / "chart")
+    path = ("spec", "template", "spec", "containers", 0, "resources", "requests", "cpu")
+
+    file, line = render(chart, {}).get("Deployment", "consumer").origin(path)
+
+    assert file.name == "_worker-pod.tpl"
+    assert line
+    assert file.read_text().splitlines()[line - 1] == "resources:"
+
+
+HELPERS = """{{- define "size" -}}
+size: {{ 1 }}
+{{- end }}
+{{- define "computed" -}}
+{{- if true }}{{ toYaml (dict "size" 1) }}
+{{- else }}
+size: {{ 1 }}
+{{- end }}
+{{- end }}
+{{- define "recursive" -}}
+{{ if false }}{{ include "recursive" . }}{{ end }}{{ include "size" . }}
+{{- end }}
+"""
+SPECS = {
+    "helper": ('  {{- include "size" . | nindent 2 }}', "_helpers.tpl:2"),
+    "recursive helper": ('  {{- include "recursive" . | nindent 2 }}', "_helpers.tpl:2"),
+    "unindented include": ('{{ include "size" . | indent 2 }}', "_helpers.tpl:2"),
+    "variable": ("  {{- $size | nindent 2 }}", "_helpers.tpl:2"),
+    "computed key": ('  {{ "size" }}: {{ 1 }}', "disk.yaml:6"),
+    "after a comment": ("# note: small\n  size: 1", "disk.yaml:7"),
+    "deeper twin": ('  cache:\n    size: 1\n  {{ toYaml (dict "size" 1) }}', "disk.yaml:5"),
+    "twin in an else": ('  {{- include "computed" . | nindent 2 }}', "disk.yaml:5"),
+    "twin in another file": (
+        "{{ if false }}\n  size: {{ 1 }}\n{{ end }}\n{{ $size | indent 2 }}",
+        "disk.yaml",
+    ),
+}
+
+
+@pytest.mark.parametrize(("spec", "place"), SPECS.values(), ids=SPECS)
+def test_field_is_traced_only_to_lines_under_its_parent(
+    tmp_path: Path, spec: str, place: str
+) -> None:
+    header = '{{ $size := include "size" . }}\nkind: Disk\nmetadata:\n  name: web\nspec:\n'
+    files = {"templates/disk.yaml": header + spec, "templates/_helpers.tpl": HELPERS}
+    disk = render(write_chart(tmp_path, files), {}).get("Disk", "web")
+
+    assert str(disk.place(("spec", "size"))).endswith(f"/{place}")
+
+
+def test_field_of_an_unindented_item_of_a_list_is_traced_to_its_line(tmp_path: Path) -> None:
+    template = "kind: List\nmetadata:\n  name: all\nitems:\n- kind: Pod\n  metadata:\n    name: web"
+    release = render(write_chart(tmp_path, {"templates/list.yaml": template}), {})
+
+    assert release.get("Pod", "web").place(("metadata", "name")).line == 7

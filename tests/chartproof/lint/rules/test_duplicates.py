@@ -147,3 +147,13 @@ def test_block_that_a_helper_includes_twice_is_one_warning_for_each_object(tmp_p
     }
     findings = RULES[KEY_RULE].findings(render(write_chart(tmp_path, files)))
     assert [finding.field for finding in findings] == ["metadata.labels.team"] * 2
+
+
+def test_helper_of_several_lines_included_twice_is_reported_at_its_parent(tmp_path: Path) -> None:
+    include = '    {{- include "labels" . | nindent 4 }}\n'
+    files = {
+        "templates/_helpers.tpl": '{{ define "labels" -}}\nteam: a\ntier: b\n{{- end }}',
+        "templates/a.yaml": f"kind: ConfigMap\nmetadata:\n  name: a\n  labels:\n{include * 2}",
+    }
+    findings = RULES[KEY_RULE].findings(render(write_chart(tmp_path, files)))
+    assert [(finding.place.file.name, finding.line) for finding in findings] == [("a.yaml", 4)]

@@ -75,13 +75,13 @@ class Manifest:
 
         Never quote the output itself, because any object may contain passwords.
         """
-        template = self.place(())
+        template = Place(self.chart.locate(self.source))
         found = yamlio.find_problem(self.text)
         if found is None or not found.line:
             problem = found.problem if found else "more than one document"
             return ManifestError(f"its output is not a YAML object: {problem}", places=[template])
 
-        place = self._place_of_line(found.line) or template
+        place = self._place_of_line(found.line)
         # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
         return ManifestError(
@@ -165,23 +165,24 @@ class Manifest:
 
     def place(self, path: FieldPath) -> Place:
         """Like `origin`, but return all the template lines that match equally well."""
-        for depth in range(len(path), 0, -1):
-            if place := self._place_of_line(yamlio.line_of(self.text, path[:depth])):
-                return place
-        return Place(self.chart.locate(self.source))
+        chart, template = self.chart, self.chart.stored(self.source)
+        lines = yamlio.lines_along(self.text, path)
+        found = source_map.field_origins(chart.files, template, chart.includes, self.text, lines)
+        return self._as_place(found)
 
-    def _place_of_line(self, line: int) -> Place | None:
-        """Return the template file and lines that may render a line of output, or None."""
+    def _place_of_line(self, line: int) -> Place:
+        """Return the template file and lines that may render a line of invalid output."""
         template = self.chart.stored(self.source)
         partials = self.chart.includes.partials(template)
-        found = source_map.origins(self.chart.files, template, partials, self.text, line)
-        if not found:
-            return None
+        found = source_map.line_origins(self.chart.files, template, partials, self.text, line)
+        return self._as_place(found)
 
-        files, lines = zip(*found, strict=True)
-        if len(set(files)) > 1:
-            return Place(self.chart.locate(template))
-        return Place(self.chart.locate(files[0]), lines)
+    def _as_place(self, origins: Sequence[tuple[str, int]]) -> Place:
+        """Return the lines of `origins` if they are in one file, or else only the template."""
+        files = {file for file, _ in origins}
+        if len(files) != 1:
+            return Place(self.chart.locate(self.source))
+        return Place(self.chart.locate(files.pop()), tuple(line for _, line in origins))
 
     def field_name(self, path: FieldPath) -> str:
         """Format `path` for display, using the names of list items if they have any."""

@@ -5,7 +5,7 @@ Any string literal that matches a definition's name counts as an include, as do 
 """
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from chartproof.chart.templates.lexer import DEFINE, STRING, actions
 
@@ -34,19 +34,23 @@ class Includes:
         names = self._reachable_definitions(source)
         return [definition for name in names for definition in self._definitions[name]]
 
+    def named(self, expressions: Iterable[str]) -> list[tuple[str, str]]:
+        """Return the file and name of each definition that `expressions` may include directly."""
+        names = self._included_names(expressions)
+        return [(file, name) for name in names for file, _ in self._definitions[name]]
+
     def _reachable_definitions(self, source: str) -> set[str]:
         reached: set[str] = set()
         pending = [source]
         while pending:
-            for name in set(self._included_names(pending.pop())) - reached:
+            expressions = (action.rest for action in actions(pending.pop()))
+            for name in set(self._included_names(expressions)) - reached:
                 reached.add(name)
                 pending += [body for _, body in self._definitions[name]]
         return reached
 
-    def _included_names(self, text: str) -> Iterator[str]:
-        literals = (
-            literal for action in actions(text) for literal in re.findall(STRING, action.rest)
-        )
+    def _included_names(self, expressions: Iterable[str]) -> Iterator[str]:
+        literals = (literal for text in expressions for literal in re.findall(STRING, text))
         for name in {literal[1:-1] for literal in literals}:
             if name in self._definitions:
                 yield name

@@ -7,6 +7,8 @@ from typing import NamedTuple
 STRING = r""""(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'"""
 """A string literal. Braces inside it don't close the action."""
 DEFINE = re.compile(r'\{\{-?\s*(?:define|block)\s+["`]([^"`]+)["`]')
+GAP = "\0"
+"""The placeholder for an action, which matches any output."""
 
 # As in text/template/parse/lex.go, a trim marker is a minus next to whitespace. The atomic group
 # keeps an unclosed action from backtracking exponentially. Don't use `*+`: before 3.11.5, as in
@@ -19,6 +21,7 @@ _ACTION = re.compile(
     re.DOTALL | re.VERBOSE,
 )
 _ELSE = re.compile(r"\s*(?P<word>if|with)\b(?P<rest>.*)", re.DOTALL)
+_OPENS_A_BLOCK = ("if", "with", "range", "define", "block")
 
 
 class Action(NamedTuple):
@@ -54,3 +57,23 @@ def actions(text: str) -> Iterator[Action]:
 def with_actions(text: str, change: Callable[[str], str]) -> str:
     """Apply `change` to every action and comment in `text`."""
     return _ACTION.sub(lambda action: change(action[0]), text)
+
+
+def lines_with_gaps(source: str) -> list[str]:
+    """Return a template's lines, with a `GAP` in place of each action and comment."""
+    return with_actions(source, lambda action: GAP + f"\n{GAP}" * action.count("\n")).split("\n")
+
+
+def branches_by_line(source: str) -> Iterator[frozenset[int]]:
+    """Yield the branches that are open at the start of each line, by their offsets."""
+    branches: list[int] = []
+    position = 0
+    yield frozenset()
+    for action in actions(source):
+        yield from [frozenset(branches)] * source.count("\n", position, action.start)
+        position = action.start
+        if action.word.startswith("else") or action.word == "end":
+            branches = branches[:-1]
+        if action.word.startswith("else") or action.word in _OPENS_A_BLOCK:
+            branches.append(action.start)
+    yield from [frozenset(branches)] * source.count("\n", position)
