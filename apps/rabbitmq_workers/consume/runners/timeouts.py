@@ -35,10 +35,10 @@ def timeout_error(seconds: float, interrupt: BaseException | None = None) -> Han
     """Return the error for a handler that exceeded `seconds`, with the traceback of `interrupt`."""
     if seconds == DEFAULT_TIMEOUT:
         error = HandlerTimeout(
-            f"The handler ran longer than the default timeout of {seconds:g} s. If the job needs"
-            " more time, give the handler a timeout, such as timeout=3600. Then apply the output of"
-            " `workers values` or `workers definitions` again, which raises the queue's consumer"
-            " timeout to match."
+            f"The handler ran longer than the default timeout of {seconds:g} s. If a call hung,"
+            " give that call a timeout of its own. If the job needs more time, give the handler a"
+            " timeout, such as timeout=3600. Then apply the output of `workers values` or"
+            " `workers definitions` again, which raises the queue's consumer timeout to match."
         )
     else:
         error = HandlerTimeout(f"The handler ran longer than its timeout of {seconds:g} s.")

@@ -5,11 +5,9 @@ reject the object at install time. Because Helm installs the chart, this is a wa
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
-from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import Place
 from chartproof.lint.findings import Finding, Severity
@@ -28,11 +26,10 @@ def check(release: Release) -> Iterator[Finding]:
         # A block that is included twice repeats all its keys, but is one mistake.
         by_origin: dict[Place, FieldPath] = {}
         for duplicate in _duplicates_in_output(manifest.text):
-            by_origin.setdefault(_place(manifest, duplicate.path), duplicate.path)
+            by_origin.setdefault(manifest.place(duplicate.path), duplicate.path)
 
-        for place, path in by_origin.items():
-            finding = Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)
-            yield replace(finding, template=str(place.file), line=place.line, lines=place.lines)
+        for path in by_origin.values():
+            yield Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -52,12 +49,6 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     for file, text in texts.items():
         for duplicate in duplicate_keys(text):
             yield _report_in_file(file, duplicate)
-
-
-def _place(manifest: Manifest, path: FieldPath) -> Place:
-    """Return a key's place, or its parent's if the parent includes the key from another file."""
-    key, parent = manifest.place(path), manifest.place(path[:-1])
-    return key if key.file == parent.file else parent
 
 
 @lru_cache(maxsize=1024)
