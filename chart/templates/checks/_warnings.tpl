@@ -88,8 +88,8 @@ don't do what they seem to.
     {{- $isTlsOnly := and .tls.enabled (not .tls.plainListeners) }}
     {{- if and .extraPorts $isTlsOnly (not (regexMatch `\.ssl\b` .extraConfig)) }}
       WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers
-        AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to
-        broker.extraConfig.
+        AMQP, management and metrics. Add a TLS listener to broker.extraConfig, turn the plaintext listener
+        off, and list only the TLS port. See docs/guides/chart/broker.md#tls-for-plugins
     {{- end }}
   {{- end }}
 {{- end -}}
