@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart, render
+from chartproof.lint.findings import Finding
 from tests.support.inline import write_chart
 
 VOLUMES = """{{- define "%s" -}}
@@ -118,3 +119,25 @@ def test_field_of_an_unindented_item_of_a_list_is_traced_to_its_line(tmp_path: P
     release = render(write_chart(tmp_path, {"templates/list.yaml": template}), {})
 
     assert release.get("Pod", "web").place(("metadata", "name")).line == 7
+
+
+def test_value_of_a_spelled_out_item_is_not_confused_with_a_helpers_loop(tmp_path: Path) -> None:
+    helper = '{{ define "env" }}{{ range . }}\n- name: {{ . }}\n  value: {{ . }}{{ end }}{{ end }}'
+    env = 'env:\n- name: DEBUG\n  value: {{ 1 }}\n{{ include "env" list }}'
+    files = {
+        "templates/pod.yaml": "kind: Pod\nmetadata:\n  name: web\n" + env,
+        "templates/_helpers.tpl": helper,
+    }
+    pod = render(write_chart(tmp_path, files), {}).get("Pod", "web")
+
+    assert str(pod.place(("env", 0, "value"))).endswith("/pod.yaml:6")
+
+
+def test_finding_in_a_wrongly_indented_helper_names_the_including_template(tmp_path: Path) -> None:
+    template = 'kind: Disk\nmetadata:\n  name: web\n  labels:\n{{ include "size" . | indent 2 }}'
+    files = {"templates/disk.yaml": template, "templates/_helpers.tpl": HELPERS}
+    disk = render(write_chart(tmp_path, files), {}).get("Disk", "web")
+
+    finding = Finding.at(disk, ("metadata", "size"), "unknown field")
+
+    assert str(finding.place).endswith("/disk.yaml:2")

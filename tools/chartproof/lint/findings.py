@@ -65,7 +65,7 @@ class Finding:
         names: Iterable[str] = (),
     ) -> Finding:
         """Create a finding for the field at `path` of an object."""
-        place = manifest.place(path)
+        place = manifest.place_to_fix(path)
         return cls(
             message,
             severity,

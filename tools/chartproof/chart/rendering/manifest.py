@@ -170,8 +170,21 @@ class Manifest:
         found = source_map.field_origins(chart.files, template, chart.includes, self.text, lines)
         return self._as_place(found)
 
+    def place_to_fix(self, path: FieldPath) -> Place:
+        """Like `place`, but for a field that is wrong.
+
+        If a small helper's own key is wrong, the mistake is usually in its `include`, such as a
+        wrong `nindent`. So name the parent key, unless the helper also writes the lines above.
+        """
+        own, parent = self.place(path), self.place(path[:-1])
+        if own.file == parent.file:
+            return own
+
+        by_lines_above = self._place_of_line(yamlio.line_of(self.text, path))
+        return own if own.file == by_lines_above.file else parent
+
     def _place_of_line(self, line: int) -> Place:
-        """Return the template file and lines that may render a line of invalid output."""
+        """Return the template file and lines that may render a line, going by the lines above."""
         template = self.chart.stored(self.source)
         partials = self.chart.includes.partials(template)
         found = source_map.line_origins(self.chart.files, template, partials, self.text, line)

@@ -39,11 +39,14 @@ def field_origins(
     """
 
     def matching_children(parents: list[Block], output: str) -> list[Block]:
-        return [
-            child
-            for child in _children(files, includes, parents)
-            if _matches(_patterns(files[child.file])[child.line - 1], output)
-        ]
+        children = _children(files, includes, parents)
+        patterns = {child: _patterns(files[child.file])[child.line - 1] for child in children}
+        matching = [child for child in children if _matches(patterns[child], output)]
+
+        # An item that is spelled out, such as `- name: DEBUG`, beats `- name: {{ $key }}`.
+        spelled_out = [child for child in matching if len(patterns[child].fixed) == 1]
+        is_item = output.lstrip().startswith("- ")
+        return spelled_out if is_item and spelled_out else matching
 
     # The object starts at the top of its template, unless it is an item of a `kind: List`.
     top = outline(template, files.get(template, ""))[""]
@@ -90,7 +93,7 @@ def line_origins(
 ) -> list[tuple[str, int]]:
     """Return each file and 1-based line that may have produced `line` of `template`'s output.
 
-    This is for invalid YAML, which has no path to follow. Also search `partials`. If there are
+    This needs no path, so it works for invalid YAML too. Also search `partials`. If there are
     several results, they match equally well.
     """
     rendered = text.splitlines()[:line]

@@ -26,7 +26,7 @@ def check(release: Release) -> Iterator[Finding]:
         # A block that is included twice repeats all its keys, but is one mistake.
         by_origin: dict[Place, FieldPath] = {}
         for duplicate in _duplicates_in_output(manifest.text):
-            by_origin.setdefault(manifest.place(duplicate.path), duplicate.path)
+            by_origin.setdefault(manifest.place_to_fix(duplicate.path), duplicate.path)
 
         for path in by_origin.values():
             yield Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)
