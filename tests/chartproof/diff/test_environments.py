@@ -255,6 +255,17 @@ def test_value_that_the_new_chart_drops_is_named_only_if_the_new_values_set_it(
     assert reported_rules(diff) == rules
 
 
+def test_chart_bump_with_a_new_image_shows_the_rollout_of_each_environment(diff: Run) -> None:
+    set_prod(replicas=3)
+    commit(HERE)
+    bump_chart({"templates/web.yaml": TEMPLATE.replace("db:1", "db:2")})
+
+    out = diff().out
+
+    assert "its 2 pods are replaced" in out
+    assert "its 3 pods are replaced" in out
+
+
 def test_chart_bump_names_a_deprecation_and_dropped_kubernetes_versions(diff: Run) -> None:
     commit(HERE)
     support = "deprecated: true\nkubeVersion: '>=1.20.0-0'"

@@ -280,12 +280,23 @@ def _rate_values_folder(comparison: _Comparison) -> Verdict:
     cases = [pair.new for pair in comparison.pairs if is_readable(pair.new)]
     defaults = value_changes(old, new, comparison.upgrades[:_MAX_TRIAL_CASES])
     chart_changes = [*support_changes(old, new), *removed_values_in_use(defaults, cases)]
+
+    comparison.by_case = [(name, [*map(_with_rollout, own)]) for name, own in comparison.by_case]
     verdict = comparison.verdict(chart_changes)
 
     # The team passes its values files to every upgrade, so it has no use for `--reuse-values`.
     changes = [change for change in verdict.changes if change.rule != REUSE_VALUES]
     environments = [pair.new.name for pair in comparison.environments]
     return replace(verdict, changes=changes, block=find_block(old, new, changes, environments))
+
+
+def _with_rollout(change: Change) -> Change:
+    """Move a new image's rollout into its message, or merging would show dev's rollout for prod."""
+    if change.rule != IMAGE_CHANGES or change.is_routine:
+        return change
+
+    (rollout,) = change.notes
+    return replace(change, message=f"{change.message}: {rollout}", notes=())
 
 
 def _rate_chart(comparison: _Comparison) -> Verdict:
@@ -441,7 +452,10 @@ def _compare_installs(
             return _Outcome(skipped=skipped, withheld=[upgrade_error])
         outcome = _report_refusal(failure, masks, pair)
 
-    instead = "Only two installs were compared, one before and one after your change"
+    instead = (
+        "Only two installs were compared, one before and one after your change. If the chart looks"
+        " for a Secret that you create, list that Secret under `objects` in chartproof.yaml"
+    )
     skipped = Skipped(name, f"{reason}. {_SEE_THE_LOG}. {instead}")
     return outcome._replace(skipped=skipped, withheld=[upgrade_error, *outcome.withheld])
 
