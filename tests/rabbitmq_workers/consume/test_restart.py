@@ -106,6 +106,37 @@ def test_stuck_handler_fails_only_its_message_and_worker_restarts_in_place(
     assert [body for _, body in shop.first.fetch(shop.first.dead)] == [b"hang"]
 
 
+def test_handler_that_blocks_the_loop_past_anothers_timeout_is_logged_once(
+    shop: AppHarness,
+) -> None:
+    source = """
+    is_waiting = asyncio.Event()
+
+    @app.consumer(FIRST, timeout=0.5, retries=0)
+    async def wait(body: str) -> None:
+        is_waiting.set()
+        await asyncio.sleep(600)
+
+    @app.consumer(SECOND)
+    async def block(body: str) -> None:
+        say("began")
+        await is_waiting.wait()
+        wait_for_file("finish")
+        time.sleep(0.5)
+    """
+    shop.second.publish(b"block")
+    worker = shop.run(PRELUDE + source)
+    worker.wait_for("began")
+    shop.first.publish(b"wait")
+
+    worker.wait_for("loop_blocked")
+    (shop.folder / "finish").touch()
+    worker.wait_for("timeout")
+
+    [line] = worker.find("loop_blocked", handler="block")
+    assert "in wait_for_file" in line["traceback"]
+
+
 def test_thread_that_returns_seconds_late_only_fails_its_message(shop: AppHarness) -> None:
     source = """
     import socket

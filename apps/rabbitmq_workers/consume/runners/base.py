@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable, Sequence
@@ -20,6 +21,7 @@ from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.telemetry import logs
 
 Job = list[Delivery]
 """The deliveries of one handler call: a single message, or a batch."""
@@ -41,6 +43,10 @@ STUCK = (
     "A handler didn't stop after its timeout, so the worker finishes its other messages and"
     ' restarts. Give the handler\'s blocking calls their own timeouts, or set pool="processes" so'
     " that only the stuck handler is stopped."
+)
+LOOP_BLOCKED = (
+    "This async handler blocks the event loop, so other handlers can't stop at their timeouts."
+    " Replace the blocking call with an async one, or make the handler a regular function."
 )
 
 
@@ -156,8 +162,9 @@ class Runner(ABC):
                 continue
 
             watch.cancel_task()
-            if watch.task and blocker not in (None, watch):
+            if watch.task and blocker and blocker is not watch:
                 watch.renew_grace()
+                self._log_blocker(blocker)
             else:
                 self._handle_overdue(self._jobs[key], watch)
 
@@ -175,6 +182,18 @@ class Runner(ABC):
         watch = self._watches[id(job)] = Watch(route.invocation.timeout, route.invocation.name)
         current_watch.set(watch)
         return route
+
+    def _log_blocker(self, blocker: Watch) -> None:
+        """Say once why overdue jobs can't end, since the blocker's own timeout may be far away."""
+        if blocker.is_logged_as_blocker:
+            return
+
+        blocker.is_logged_as_blocker = True
+        stack = self._loop.locate(blocker)
+        error = RuntimeError("The event loop is blocked.").with_traceback(stack)
+        logs.event(
+            "loop_blocked", logging.WARNING, error, handler=blocker.handler, detail=LOOP_BLOCKED
+        )
 
     def _handle_overdue(self, job: Job, watch: Watch) -> None:
         messages = [delivery.message for delivery in job]

@@ -123,6 +123,7 @@ class Watch:
         self.task: asyncio.Task[Any] | None = None
         """The job's task, while it is on the event loop."""
         self.is_logged = False
+        self.is_logged_as_blocker = False
         self.is_stuck = False
         self.has_ended = False
 
