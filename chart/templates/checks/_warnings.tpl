@@ -182,10 +182,10 @@ to a queue, so one with a higher priority removes the chart's dead-lettering and
       {{- $wouldWin := include "rabbitmq-workers.policy.wins" (dict "policy" $raised "name" $name "queue" $queue) }}
       {{- if and $wouldWin (not (hasKey $policy "priority")) }}
         WARNING: policies.{{ $key }} has no effect on the queue {{ $name }}, or on any other queue that
-          has one of the chart's own policies. Move its settings to queues.{{ $name }}
-        {{- if not (hasSuffix ".dead" $name) }} or queueDefaults{{ end }}, with keys such as
-          messageTtlSeconds. If the policy is meant only for other queues, set
-          policies.{{ $key }}.priority to 0.
+          has one of the chart's own policies. Move its settings to the queue's entry of queues
+        {{- if not (hasSuffix ".dead" $name) }} or to queueDefaults{{ end }}, as in
+          docs/guides/chart/queues.md#let-messages-expire. If the policy is meant only for exchanges or
+          other queues, set policies.{{ $key }}.priority to 0.
         {{- break }}
       {{- end }}
     {{- end }}

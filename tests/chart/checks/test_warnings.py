@@ -159,10 +159,13 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
         ),
         (["consumer.autoscaling.maxReplicas=5"], "Set consumer.autoscaling.type to hpa or keda,"),
         (["producer.autoscaling.minReplicas=2"], "Set producer.autoscaling.type to hpa,"),
-        ([TTL], "Move its settings to queues.test or queueDefaults,"),
+        ([TTL], "Move its settings to the queue's entry of queues or to queueDefaults,"),
         ([TTL, "consumer.queues={test,mails,orders}"], "policies.ttl has no effect on"),
         ([TTL, "policies.ttl.priority=null"], "policies.ttl has no effect on"),
-        ([TTL, "policies.ttl.pattern=dead$"], "Move its settings to queues.test.dead,"),
+        (
+            [TTL, "policies.ttl.pattern=dead$"],
+            "entry of queues, as in docs/guides/chart/queues.md#let-messages-expire",
+        ),
         (
             [TTL, "policies.ttl.pattern=^log$,queues.log.type=stream,queues.log.maxAgeSeconds=60"],
             "has no effect on the queue log",
