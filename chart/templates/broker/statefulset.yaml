@@ -163,7 +163,7 @@ Usage: SCOPE
 
   {{- $affinity := deepCopy .componentValues.affinity -}}
   {{- if ne $spread.preset "none" -}}
-    {{- $ownTerms := dig "podAntiAffinity" $field list $affinity -}}
+    {{- $ownTerms := get ($affinity.podAntiAffinity | default dict) $field | default list -}}
     {{- $_ := mergeOverwrite $affinity (dict "podAntiAffinity" (dict $field (append $ownTerms $term))) -}}
   {{- end -}}
   {{- toJson $affinity -}}

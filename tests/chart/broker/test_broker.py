@@ -217,3 +217,10 @@ def test_own_preferred_anti_affinity_is_added_to_the_default(render: Render) -> 
     (preset,) = pod_spec(render(), "broker")["affinity"]["podAntiAffinity"][preferred]
     affinity = pod_spec(release, "broker")["affinity"]
     assert affinity == {"podAntiAffinity": {preferred: [own, preset]}}
+
+
+@pytest.mark.parametrize("empty", [None, [], {}])
+def test_empty_anti_affinity_leaves_the_default(render: Render, empty: object) -> None:
+    release = render({"broker": {"affinity": {"podAntiAffinity": empty}}})
+
+    assert pod_spec(release, "broker")["affinity"] == pod_spec(render(), "broker")["affinity"]
