@@ -61,7 +61,7 @@ This table shows the same runs by the clock, so it includes the time spent waiti
 Our workers handle messages cheaply because they acknowledge them in batches. Sending from many
 callers is cheap because the callers share the writes of one connection.
 
-With a single caller, our `send()` takes about 0.35 ms more CPU time than Dramatiq's. It hands each
+With a single caller, our `send()` takes about 0.1 ms more CPU time than Dramatiq's. It hands each
 message to the connection's own thread, and waits for that thread's answer. In return, the
 connection's heartbeats keep going while your code is busy. And a signal that interrupts your code
 can't break the publisher, or make it send a message twice.
