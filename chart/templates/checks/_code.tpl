@@ -49,7 +49,7 @@ the same way.
       empty. Set it to the URL of the package index that those credentials are for
   {{- end }}
 
-  {{- include "rabbitmq-workers.checks.secretKeys" (dict
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "workerDefaults.packageIndex"
         "secret" $index.existingSecret

@@ -42,10 +42,11 @@ password and permissions.
     {{- if $.facts.scaler }}
       {{- $needed = concat $needed (list "scalerUsername" "scalerPassword") }}
     {{- end }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $
           "path" "broker.auth"
           "secret" .
+          "generated" $.facts.broker
           "values" $auth
           "needed" $needed) }}
 
@@ -62,16 +63,17 @@ password and permissions.
   {{- $defaultKeys := dict "username" "username" "password" "password" "url" "connection_string" }}
   {{- range $name, $user := .Values.users }}
     {{- $keys := merge (dict) (.secretKeys | default dict) $defaultKeys }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $
           "path" (print "users." $name)
           "secret" .existingSecret
+          "generated" (printf "%s-user-%s" $.facts.broker $name)
           "values" (dict "secretKeys" $keys)
           "needed" (list "password")) }}
   {{- end }}
 
   {{- with .Values.broker.definitions }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $
           "path" "broker.definitions"
           "secret" .existingSecret
@@ -98,14 +100,24 @@ password and permissions.
 {{- end -}}
 
 {{/*
-Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to
-the cluster. If `values` is given, its `secretKeys` translates each of KEYS to the key's name in the
-Secret.
+Reports an existing Secret that Helm would delete, or that lacks keys, since pods would hang waiting
+for it. Needs access to the cluster. `generated` names the Secret that the chart stops generating
+once this value is set. If `values` is given, its `secretKeys` translates each of KEYS to the key's
+name in the Secret.
 Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
-            ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
+            ["generated" NAME] ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
 */}}
-{{- define "rabbitmq-workers.checks.secretKeys" -}}
+{{- define "rabbitmq-workers.checks.existingSecret" -}}
   {{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
+    {{- $valuePath := printf "%s.%s" $.path ($.field | default "existingSecret") }}
+    {{- $annotations := .metadata.annotations | default dict }}
+    {{- $isInRelease := eq (get $annotations "meta.helm.sh/release-name") $.root.Release.Name }}
+    {{- $isKept := eq (get $annotations "helm.sh/resource-policy") "keep" }}
+    {{- if and (eq $.secret (get $ "generated")) $isInRelease (not $isKept) }}
+      - {{ $valuePath }} is {{ $.secret }}, the Secret that the chart generated, which Helm would
+        now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
+    {{- end }}
+
     {{- $present := .data | default dict }}
     {{- $names := dig "values" "secretKeys" dict $ }}
 
@@ -121,8 +133,7 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
     {{- range $key := $.needed }}
       {{- $name := dig $key $key $names }}
       {{- if and $name (not (hasKey $present $name)) }}
-        - {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key
-          {{ $name }}: add it
+        - {{ $valuePath }} is {{ $.secret }}, which has no key {{ $name }}: add it
         {{- if regexMatch "Password|Cookie" $key -}}
           , with 32 random letters and digits
         {{- end }}
@@ -160,9 +171,6 @@ the others would reject a broker with a new cookie.
     {{- $secret = lookup "v1" "Secret" $.Release.Namespace . }}
   {{- end }}
   {{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
-  {{- $annotations := dig "metadata" "annotations" dict $secret }}
-  {{- $isInRelease := eq (get $annotations "meta.helm.sh/release-name") .Release.Name }}
-  {{- $isGeneratedSecret := and $isInRelease (eq $auth.existingSecret .facts.broker) }}
 
   {{- if not $liveCookie }}
     {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
@@ -177,9 +185,6 @@ the others would reject a broker with a new cookie.
         broker would stop. Correct the name, or first create that Secret with the cookie in
         {{ $live.name }}
     {{- end }}
-  {{- else if and $isGeneratedSecret (ne (get $annotations "helm.sh/resource-policy") "keep") }}
-    - broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which
-      Helm would now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
   {{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
     {{- /* A single broker has no peers, so its cookie may change. */}}
   {{- else if and $cookie (ne $cookie $liveCookie) }}
@@ -213,13 +218,12 @@ the others would reject a broker with a new cookie.
   {{- end }}
 
   {{- $mayHaveOtherUrl := or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom }}
-  {{- if not $mayHaveOtherUrl }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
-          "root" .root
-          "path" .path
-          "secret" .componentValues.existingSecret
-          "needed" (list "MQ_URL")) }}
-  {{- end }}
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
+        "root" .root
+        "path" .path
+        "secret" .componentValues.existingSecret
+        "generated" (include "rabbitmq-workers.componentName" .)
+        "needed" (empty $mayHaveOtherUrl | ternary (list "MQ_URL") list)) }}
 {{- end -}}
 
 {{/*

@@ -46,13 +46,13 @@ print the password.
   {{- end }}
 
   {{- $key := empty $external.url | ternary "url" "password" }}
-  {{- include "rabbitmq-workers.checks.secretKeys" (dict
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker"
         "secret" $external.existingSecret
         "values" $external
         "needed" (list $key)) }}
-  {{- include "rabbitmq-workers.checks.secretKeys" (dict
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker.tls"
         "secret" $external.tls.existingSecret
@@ -115,7 +115,7 @@ create users or set policies that could match other releases' queues.
   {{- if not $external.management.url }}
     {{- $needed = append $needed "url" }}
   {{- end }}
-  {{- include "rabbitmq-workers.checks.secretKeys" (dict
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker.management"
         "secret" $external.management.existingSecret

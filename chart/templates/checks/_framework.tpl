@@ -101,7 +101,7 @@ Usage: SCOPE
   {{- end }}
 
   {{- with dig .user "existingSecret" "" $values.users }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $.root
           "path" (print "users." $.user)
           "secret" .

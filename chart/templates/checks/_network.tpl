@@ -26,17 +26,19 @@
 {{- define "rabbitmq-workers.checks.tls" -}}
   {{- $tls := .Values.broker.tls }}
   {{- if and $tls.enabled (eq $tls.source "existingSecret") }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" .
           "path" "broker.tls"
           "secret" $tls.existingSecret
+          "generated" (print .facts.broker "-tls")
           "values" $tls
           "needed" (list "certificate" "key" "ca")) }}
-    {{- include "rabbitmq-workers.checks.secretKeys" (dict
+    {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" .
           "path" "broker.tls"
           "field" "existingClientSecret"
           "secret" $tls.existingClientSecret
+          "generated" (print .facts.broker "-client-tls")
           "values" $tls
           "needed" (list "certificate" "key")) }}
 

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-from base64 import b64encode
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
 import pytest
 
-from chartproof import Release, RenderOptions
-from chartproof.chart.rendering.manifest import Manifest
+from chartproof import Release, RenderOptions, load_values, merge
 from rabbitmq_workers.address import parse_address
-from tests.chart.support.credentials import secret
+from tests.chart.support.credentials import as_stored, secret
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
@@ -344,14 +342,6 @@ def test_new_password_changes_the_checksum_that_await_waits_for_but_no_config_ma
         assert new.get("ConfigMap", config_map.name).body == config_map.body
 
 
-def as_stored(manifest: Manifest) -> str:
-    """Return a Secret as the API server gives it back."""
-    data = {
-        key: b64encode(text.encode()).decode() for key, text in manifest.body["stringData"].items()
-    }
-    return json.dumps({**manifest.body, "data": data})
-
-
 def upgrade_with_secrets_of(release: Release) -> RenderOptions:
     return RenderOptions(is_upgrade=True, objects=tuple(map(as_stored, release.of_kind("Secret"))))
 
@@ -407,11 +397,10 @@ def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> Non
     assert "broker.auth.erlangCookie differs" in refusal
 
 
-def upgrade_from_generated(render: Render, name: str, **metadata: object) -> RenderOptions:
+def upgrade_from_generated(render: Render, name: str) -> RenderOptions:
     """Describe three brokers with a generated Secret, and a Secret `name` with another cookie."""
     running = render({"broker": {"replicas": 3}})
     generated = json.loads(as_stored(running.get("Secret", "broker")))
-    generated["metadata"].update(metadata)
     data = {**generated["data"], "erlang-cookie": "b3RoZXI="}
     other = {**generated, "metadata": {"name": name}, "data": data}
     objects = (generated, other, running.get("StatefulSet", "broker").body)
@@ -455,17 +444,66 @@ def test_switch_to_a_missing_secret_passes_only_if_extra_objects_bring_it(
     assert "there is no such Secret" in refusal
 
 
-def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render: Render) -> None:
-    generated = render({}).get("Secret", "broker")
-    values = {"broker": {"auth": {"existingSecret": generated.name}}}
-    annotations = {"meta.helm.sh/release-name": RenderOptions().release}
+GENERATES_EVERY_SECRET = {
+    "broker": {"tls": {"enabled": True, "verifyClients": True}},
+    "users": {"shop": {}, "billing": {}},
+    "workers": {"mails": {"role": "consumer"}},
+}
+OWN_CERTIFICATES = (
+    "broker.tls.source=existingSecret",
+    "broker.tls.existingSecret=own",
+    "broker.tls.existingClientSecret=own",
+)
 
-    options = upgrade_from_generated(render, "mine", annotations=annotations)
+
+def upgrade_with_annotated_secrets(release: Release, annotations: dict[str, str]) -> RenderOptions:
+    secrets = [json.loads(as_stored(each)) for each in release.of_kind("Secret")]
+    for each in secrets:
+        each["metadata"]["annotations"] = annotations
+    return RenderOptions(is_upgrade=True, objects=tuple(map(json.dumps, secrets)))
+
+
+@pytest.mark.parametrize(
+    ("path", "generated"),
+    [
+        ("broker.auth.existingSecret", "broker"),
+        ("users.shop.existingSecret", "broker-user-shop"),
+        ("broker.tls.existingSecret", "broker-tls"),
+        ("broker.tls.existingClientSecret", "broker-client-tls"),
+        ("consumer.existingSecret", "consumer"),
+        ("workers.mails.existingSecret", "mails"),
+    ],
+)
+def test_naming_a_generated_secret_is_refused_until_helm_would_keep_it(
+    render: Render, path: str, generated: str
+) -> None:
+    running = render(GENERATES_EVERY_SECRET)
+    name = running.get("Secret", generated).name
+    source = OWN_CERTIFICATES if path.startswith("broker.tls") else ()
+    values = merge(GENERATES_EVERY_SECRET, load_values(sets=[*source, f"{path}={name}"]))
+    in_release = {"meta.helm.sh/release-name": RenderOptions().release}
+
+    options = upgrade_with_annotated_secrets(running, in_release)
     (refusal,) = refusals(render, values, options=options)
-    assert "runbooks.md#keep-the-generated-secret" in refusal
+    assert refusal.startswith(f"{path} is {name}, the Secret that the chart generated")
+    assert refusal.endswith("runbooks.md#keep-the-generated-secret")
 
-    annotations["helm.sh/resource-policy"] = "keep"
-    assert render(values, upgrade_from_generated(render, "mine", annotations=annotations)).manifests
+    kept = in_release | {"helm.sh/resource-policy": "keep"}
+    upgraded = render(values, upgrade_with_annotated_secrets(running, kept))
+    assert name not in [each.name for each in upgraded.of_kind("Secret")]
+    # Helm doesn't delete a Secret of that name that somebody else created, such as cert-manager.
+    assert render(values, upgrade_with_annotated_secrets(running, {})).manifests
+
+
+def test_naming_a_secret_that_the_chart_goes_on_generating_is_accepted(render: Render) -> None:
+    running = render(GENERATES_EVERY_SECRET)
+    name = running.get("Secret", "consumer").name
+    values = merge(GENERATES_EVERY_SECRET, {"workers": {"mails": {"existingSecret": name}}})
+    in_release = {"meta.helm.sh/release-name": RenderOptions().release}
+
+    upgraded = render(values, upgrade_with_annotated_secrets(running, in_release))
+
+    assert upgraded.get("Secret", "consumer").name == name
 
 
 @pytest.mark.parametrize("pull_secret", ["regcred", {"name": "regcred"}], ids=str)
