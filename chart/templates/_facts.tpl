@@ -14,6 +14,7 @@ the facts that it sets.
 
     {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
     {{- include "rabbitmq-workers.facts.replicas" . -}}
+    {{- include "rabbitmq-workers.facts.liveBrokers" . -}}
     {{- include "rabbitmq-workers.facts.version" . -}}
     {{- include "rabbitmq-workers.facts.ports" . -}}
     {{- include "rabbitmq-workers.facts.clientService" . -}}
@@ -136,6 +137,27 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
             "Did you leave out a values file? If not, set broker.replicas") -}}
     {{- end -}}
   {{- end -}}
+{{- end -}}
+
+{{/*
+liveBrokers: the `count` and the `podSpec` of the brokers in the cluster. `havePeers` is true if any
+of them must work with another broker during this upgrade, which includes a broker that it adds.
+*/}}
+{{- define "rabbitmq-workers.facts.liveBrokers" -}}
+  {{- $count := dig "spec" "replicas" 0 .facts.liveStatefulSet -}}
+  {{- $pod := dig "spec" "template" dict .facts.liveStatefulSet -}}
+
+  {{- /* Some runbooks delete the StatefulSet, and leave its pods running. */ -}}
+  {{- if and .Release.IsUpgrade .Values.broker.enabled (not .facts.liveStatefulSet) -}}
+    {{- $orphan := lookup "v1" "Pod" .Release.Namespace (print .facts.broker "-0") -}}
+    {{- if and $orphan (not $orphan.metadata.deletionTimestamp) -}}
+      {{- $count = lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 1 -}}
+      {{- $pod = $orphan -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- $havePeers := and (gt (int $count) 0) (gt (max $count .facts.replicas) 1) -}}
+  {{- $_ := set .facts "liveBrokers" (dict "count" (int $count) "podSpec" $pod.spec "havePeers" $havePeers) -}}
 {{- end -}}
 
 {{/* version: the RabbitMQ version to install; empty if unknown. */}}

@@ -153,13 +153,13 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
 {{- end -}}
 
 {{/*
-Reports an upgrade that would change or lose the Erlang cookie. Brokers restart one at a time, and
-the others would reject a broker with a new cookie.
+Reports an upgrade that would change or lose the Erlang cookie. The running brokers would reject a
+new or restarted broker that has another cookie.
 */}}
 {{- define "rabbitmq-workers.checks.cookie" -}}
   {{- $auth := .Values.broker.auth }}
   {{- $live := dict }}
-  {{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
+  {{- range (.facts.liveBrokers.podSpec).volumes }}
     {{- if eq .name "secrets" }}
       {{- $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}
     {{- end }}
@@ -171,6 +171,7 @@ the others would reject a broker with a new cookie.
     {{- $secret = lookup "v1" "Secret" $.Release.Namespace . }}
   {{- end }}
   {{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
+  {{- $howToChange := include "rabbitmq-workers.checks.changeAllBrokers" . }}
 
   {{- if not $liveCookie }}
     {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
@@ -185,19 +186,19 @@ the others would reject a broker with a new cookie.
         broker would stop. Correct the name, or first create that Secret with the cookie in
         {{ $live.name }}
     {{- end }}
-  {{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
-    {{- /* A single broker has no peers, so its cookie may change. */}}
+  {{- else if not .facts.liveBrokers.havePeers }}
+    {{- /* The cookie may change, because no other broker would reject it. */}}
   {{- else if and $cookie (ne $cookie $liveCookie) }}
     - broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the
-      running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret
-      {{ $live.name }}, or see docs/operations/runbooks.md#stop-all-brokers
+      running brokers', so a new or restarted broker could not join. Copy the cookie from the Secret
+      {{ $live.name }}, or {{ $howToChange }}
   {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
     - broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret
-      {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to
-      {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
+      {{ $live.name }}: with a generated one, a new or restarted broker could not join. Set it to
+      {{ $live.name }}, or set broker.auth.erlangCookie to that cookie. To change the cookie, {{ $howToChange }}
   {{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
-    - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could
-      not rejoin. Remove the value, or see docs/operations/runbooks.md#stop-all-brokers
+    - broker.auth.erlangCookie differs from the running brokers' cookie, so a new or restarted
+      broker could not join. Remove the value, or {{ $howToChange }}
   {{- end }}
 {{- end -}}
 

@@ -62,24 +62,33 @@
   {{- end }}
 
   {{- /*
-  Refuse to turn TLS between running brokers on or off. They restart one at a time, and the first to
-  switch could not rejoin the others, so the upgrade would hang.
+  Refuse to turn TLS between running brokers on or off. New brokers start first, and the others
+  restart one at a time. The first to switch could not join the rest, so the upgrade would hang.
   */}}
-  {{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+  {{- if .facts.liveBrokers.havePeers }}
     {{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
     {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
     {{- $isWanted := and $tls.enabled $tls.interNode }}
 
     {{- if and $isWanted (not $isEncrypted) }}
       - broker.tls.interNode is true, but the running brokers do not use TLS between them, and a
-        cluster cannot mix the two. To encrypt that traffic, follow
-        docs/operations/runbooks.md#stop-all-brokers. To leave it unencrypted, set
+        cluster cannot mix the two. To encrypt that traffic,
+        {{ include "rabbitmq-workers.checks.changeAllBrokers" . }}. To leave it unencrypted, set
         broker.tls.interNode to false
     {{- else if and $isEncrypted (not $isWanted) }}
       - broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot
-        mix the two. Keep it on, or see docs/operations/runbooks.md#stop-all-brokers
+        mix the two. Keep it on, or {{ include "rabbitmq-workers.checks.changeAllBrokers" . }}
     {{- end }}
   {{- end }}
+{{- end -}}
+
+{{/* Prints how to change a setting on which all brokers must agree, to end a sentence. Usage: root */}}
+{{- define "rabbitmq-workers.checks.changeAllBrokers" -}}
+  {{- if eq .facts.liveBrokers.count 1 -}}
+    set broker.replicas to 1 for this upgrade, and add the other brokers in a second upgrade
+  {{- else -}}
+    follow docs/operations/runbooks.md#stop-all-brokers
+  {{- end -}}
 {{- end -}}
 
 {{/* Checks the broker's ports and Service. */}}

@@ -165,7 +165,7 @@ def test_switching_inter_node_tls_is_refused_while_several_brokers_run(
     with pytest.raises(ValuesError, match="#stop-all-brokers"):
         render(merge(after, three), options=running(release, 3))
     assert render(merge(after, three), options=running(release, 0)).manifests
-    assert render(merge(after, three), options=running(release, 1)).manifests
+    assert render(merge(after, {"broker": {"replicas": 1}}), options=running(release, 1)).manifests
     assert render(merge(before, three), options=running(release, 3)).manifests
 
 

@@ -1,0 +1,129 @@
+"""Upgrades that change what all brokers must agree on: the cookie, and TLS between brokers."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64encode
+from typing import Any
+
+import pytest
+
+from chartproof import Release, RenderOptions, merge
+from tests.chart.support.credentials import as_stored
+from tests.chart.support.refusals import refusals
+from tests.chart.support.rendering import Render
+
+Values = dict[str, Any]
+
+ONE = {"broker": {"replicas": 1}}
+THREE = {"broker": {"replicas": 3}}
+TLS = {"broker": {"tls": {"enabled": True}}}
+TEAMS_SECRET = {"broker": {"auth": {"existingSecret": "team"}}}
+COOKIE = {"broker": {"auth": {"erlangCookie": "another"}}}
+
+each_change = pytest.mark.parametrize(
+    ("before", "after", "path"),
+    [
+        pytest.param({}, TLS, "broker.tls.interNode", id="tls-on"),
+        pytest.param(TLS, {}, "broker.tls.interNode", id="tls-off"),
+        pytest.param({}, TEAMS_SECRET, "broker.auth.existingSecret", id="own-secret"),
+        pytest.param(TEAMS_SECRET, {}, "broker.auth.existingSecret", id="generated-secret"),
+        pytest.param({}, COOKIE, "broker.auth.erlangCookie", id="cookie"),
+    ],
+)
+
+
+def stateful_set(release: Release) -> dict[str, Any]:
+    return release.get("StatefulSet", "broker").body
+
+
+def first_pod(release: Release, **metadata: str) -> dict[str, Any]:
+    """Return the pod that stays when the StatefulSet is deleted with --cascade=orphan."""
+    name = release.get("StatefulSet", "broker").name + "-0"
+    spec = stateful_set(release)["spec"]["template"]["spec"]
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, **metadata}, "spec": spec}
+
+
+running_or_orphaned = pytest.mark.parametrize("brokers", [stateful_set, first_pod])
+
+
+def upgrade_of(release: Release, *brokers: dict[str, Any]) -> RenderOptions:
+    """Describe a cluster with the release's settings, the team's Secret, and these objects."""
+    keys = ("password", "worker-password", "erlang-cookie")
+    data = dict.fromkeys(keys, b64encode(b"the team's").decode())
+    team = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "team"}, "data": data}
+    objects = (team, release.get("ConfigMap", "broker").body, *brokers)
+    secrets = map(as_stored, release.of_kind("Secret"))
+    return RenderOptions(is_upgrade=True, objects=(*map(json.dumps, objects), *secrets))
+
+
+@each_change
+@running_or_orphaned
+def test_change_while_one_broker_grows_to_three_is_refused_and_the_advice_passes(
+    render: Render, before: Values, after: Values, path: str, brokers: Any
+) -> None:
+    running = render(before)
+    cluster = upgrade_of(running, brokers(running))
+
+    (refusal,) = refusals(render, merge(after, THREE), options=cluster)
+    assert refusal.startswith(path)
+    assert "set broker.replicas to 1 for this upgrade" in refusal
+    assert "stop-all-brokers" not in refusal
+
+    changed = render(merge(after, ONE), cluster)
+    assert render(merge(after, THREE), upgrade_of(changed, stateful_set(changed))).manifests
+
+
+@each_change
+@running_or_orphaned
+@pytest.mark.parametrize("wanted", [ONE, THREE, {}], ids=["one", "three", "unset"])
+def test_change_while_three_brokers_run_is_refused(
+    render: Render, before: Values, after: Values, path: str, brokers: Any, wanted: Values
+) -> None:
+    running = render(merge(before, THREE))
+    cluster = upgrade_of(running, brokers(running))
+
+    refusal, *_ = refusals(render, merge(after, wanted), options=cluster)
+
+    assert refusal.startswith(path)
+    assert "runbooks.md#stop-all-brokers" in refusal
+
+
+@running_or_orphaned
+@pytest.mark.parametrize("settings", [{}, merge(TLS, TEAMS_SECRET)], ids=["defaults", "production"])
+def test_growing_without_another_change_is_accepted(
+    render: Render, settings: Values, brokers: Any
+) -> None:
+    running = render(settings)
+
+    assert render(merge(settings, THREE), upgrade_of(running, brokers(running))).manifests
+
+
+@pytest.mark.parametrize("size", [ONE, THREE], ids=["one", "three"])
+def test_every_change_at_once_is_accepted_when_the_brokers_are_stopped(
+    render: Render, size: Values
+) -> None:
+    running = render(size)
+    values = merge(merge(TLS, TEAMS_SECRET), THREE)
+    terminating = first_pod(running, deletionTimestamp="2027-01-01T00:00:00Z")
+    scaled_to_zero = merge(stateful_set(running), {"spec": {"replicas": 0}})
+
+    assert render(values, upgrade_of(running)).manifests
+    assert render(values, upgrade_of(running, terminating)).manifests
+    assert render(values, upgrade_of(running, scaled_to_zero)).manifests
+
+
+@running_or_orphaned
+def test_upgrade_that_corrects_a_missing_secret_of_a_failed_install_is_accepted(
+    render: Render, brokers: Any
+) -> None:
+    failed = render({"broker": {"auth": {"existingSecret": "typo"}}})
+
+    assert render(merge(TEAMS_SECRET, THREE), upgrade_of(failed, brokers(failed))).manifests
+
+
+def test_install_ignores_a_pod_that_an_earlier_release_left(render: Render) -> None:
+    earlier = render({})
+    cluster = RenderOptions(objects=upgrade_of(earlier, first_pod(earlier)).objects)
+
+    assert render(merge(TLS, THREE), cluster).manifests
