@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import runpy
 from pathlib import Path
 
 import pytest
 
+from rabbitmq_workers import Publishing
+from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.conftest import REPOSITORY
 from tests.support.guide import follow, read_files, read_page, section
 from tests.support.helm import homes
@@ -29,3 +32,20 @@ def test_parent_chart_renders_the_names_and_the_worker_on_the_page(
         assert f'name: "demo-mq-{name}"' in template.printed
     assert "connection_string" in template.printed
     assert 'name: "MQ_HANDLER" value: "orders:app"' in " ".join(template.printed.split())
+
+
+def test_app_with_renamed_queues_handles_the_old_and_the_new_ones(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file = tmp_path / "renamed.py"
+    file.write_text(read_files("guides/chart/queues.md")["renamed.py"])
+    module = runpy.run_path(str(file))
+
+    with MemoryBroker(module["app"]) as broker:
+        broker.deliver("test", [Publishing({"item": "cup"})])
+        broker.deliver("orders", [Publishing({"item": "teapot"})])
+        broker.deliver("mail", [Publishing({"user": 1}, type="welcome")])
+        module["welcome"].send(2)
+
+    printed = capsys.readouterr().out.splitlines()
+    assert printed == ["booked a cup", "booked a teapot", "welcome, 1", "welcome, 2"]
