@@ -266,7 +266,7 @@ broker:
   advancedConfig: ""
   # -- Environment variables, as a map such as {TZ: UTC}. To read a variable from a Secret, give
   # what you would write under `valueFrom`, such as {TOKEN: {secretKeyRef: {name: shop, key:
-  # token}}}.
+  # token}}}. A value can refer to another variable as $(NAME), up to two levels deep.
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom.
   envFrom: []
@@ -529,7 +529,7 @@ workerDefaults:
   ports: []
   # -- Environment variables, as a map such as {TZ: UTC}. To read a variable from a Secret, give
   # what you would write under `valueFrom`, such as {TOKEN: {secretKeyRef: {name: shop, key:
-  # token}}}.
+  # token}}}. A value can refer to another variable as $(NAME), up to two levels deep.
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's `envFrom`. A worker's
   # own list is added to the list in `workerDefaults`. These variables can't override a Python

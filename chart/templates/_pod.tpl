@@ -151,8 +151,8 @@ securityContext:
 
 {{/*
 A container's `env`, merged from several maps. A later map wins, even with false or an empty string,
-which `merge` would skip. Values with a $(NAME) come last, because it expands only to an earlier
-variable.
+which `merge` would skip. Kubernetes expands $(NAME) only to an earlier variable. So the values with
+a $(NAME) come last, beginning with those that another value refers to.
 Usage: list MAP..., each from variable names to values. A value is a scalar, or a reference such as
 {secretKeyRef: ...}, which may also be written as {valueFrom: {secretKeyRef: ...}}.
 */}}
@@ -163,6 +163,16 @@ Usage: list MAP..., each from variable names to values. A value is a scalar, or 
     {{- $_ := set $env $name $value -}}
   {{- end -}}
 {{- end -}}
+
+{{- $order := dict "first" list "middle" list "last" list -}}
+{{- range $name, $value := $env -}}
+  {{- $place := "first" -}}
+  {{- if toString $value | contains "$(" -}}
+    {{- $isReferredTo := omit $env $name | toJson | contains (printf "$(%s)" $name) -}}
+    {{- $place = $isReferredTo | ternary "middle" "last" -}}
+  {{- end -}}
+  {{- $_ := set $order $place (append (get $order $place) $name) -}}
+{{- end -}}
 env:
   {{- range $name, $value := $env }}
   {{- if kindIs "map" $value }}
@@ -171,12 +181,11 @@ env:
       {{- $value.valueFrom | default $value | toYaml | nindent 6 }}
   {{- end }}
   {{- end }}
-  {{- range $refersToOthers := list false true }}
-  {{- range $name, $value := $env }}
-  {{- if and (not (kindIs "map" $value)) (eq $refersToOthers (toString $value | contains "$(")) }}
+  {{- range $name := concat $order.first $order.middle $order.last }}
+  {{- $value := get $env $name }}
+  {{- if not (kindIs "map" $value) }}
   - name: {{ quote $name }}
     value: {{ include "rabbitmq-workers.text" $value | quote }}
-  {{- end }}
   {{- end }}
   {{- end }}
 {{- end -}}

@@ -6,7 +6,7 @@ passwords and existing Secrets, see broker/test_credentials.py.
 
 from __future__ import annotations
 
-from itertools import cycle
+from itertools import cycle, permutations
 from typing import Any
 
 import pytest
@@ -236,6 +236,30 @@ def test_variables_of_every_type_reach_each_component(
         # Kubernetes expands only the variables that come earlier.
         order = list(found)
         assert order.index("EXPANDED") > max(order.index("ZERO"), order.index("REFERENCE"))
+
+
+@pytest.mark.parametrize(
+    "names", permutations(["AMQP_URL", "CELERY_URL", "RABBIT_URL"]), ids=",".join
+)
+def test_variable_comes_after_the_one_it_refers_to_whatever_their_names(
+    render: Render, names: tuple[str, ...]
+) -> None:
+    plain, direct, indirect = names
+    given = {plain: "amqp://host", direct: f"$({plain})/shop", indirect: f"$({direct})?heartbeat=5"}
+
+    release = render(each_with("env", {"workerDefaults": given, "broker": given}))
+
+    for component in COMPONENTS:
+        found = env(main_container(release, component))
+        assert tuple(name for name in found if name in given) == names, component
+
+
+def test_variable_that_extends_itself_comes_after_the_other_one_it_refers_to(
+    render: Render,
+) -> None:
+    given = {"JAVA_OPTS": "$(JAVA_OPTS) -Durl=$(RABBIT_URL)", "RABBIT_URL": "$(MQ_URL)"}
+    release = render(each_with("env", {"legacy": given}))
+    assert list(env(main_container(release, "legacy"))) == ["RABBIT_URL", "JAVA_OPTS"]
 
 
 def test_own_variable_overrides_the_shared_one_for_that_worker_only(render: Render) -> None:
