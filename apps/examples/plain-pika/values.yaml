@@ -5,6 +5,9 @@ users:
 workerDefaults:
   framework: none # Run each image's own program, and give it MQ_URL and MQ_QUEUE.
   user: app
+  resources:
+    requests: {memory: 128Mi}
+    limits: {memory: 512Mi} # Kubernetes kills a program that uses more. The default is 256Mi.
 producer:
   # For an image in a registry, write its full name as the repository, and leave out pullPolicy.
   image: {repository: my-producer, tag: "1", pullPolicy: Never}
