@@ -639,7 +639,8 @@ workerDefaults:
 
   autoscaling:
     # -- The autoscaler: none keeps `replicas` pods, hpa scales on resource use or custom metrics,
-    # and keda scales on the queue's length. Only consumers can use keda.
+    # and keda scales on the queue's length. Only consumers can use keda. While the type is none,
+    # the other keys of `autoscaling` do nothing.
     type: none
     # -- The minimum number of pods. Only keda can scale to 0.
     minReplicas: 1
