@@ -11,8 +11,9 @@ import pytest
 from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import node, python, spring
 from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
-from tests.clients.workers import Workers
+from tests.clients.workers import TIMEOUT_SECONDS, Workers
 from tests.support.environments import python_with
+from tests.support.go_programs import go_client
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
@@ -98,6 +99,44 @@ def test_spring_broadcast_reaches_an_anonymous_and_a_transient_queue(workers: Wo
 
     workers.wait_for_output("heard news", times=2)
     assert workers.queues_at_risk() == ["queue transient"]
+
+
+def restart_broker_under(workers: Workers, program: list[str]) -> None:
+    """Let the consumer handle a message of `program`, and then restart the broker."""
+    workers.produce(program, "1")
+    workers.wait_for_output("handled 1")
+    workers.deployment.broker.stop()
+    workers.deployment.broker.start()
+
+
+@pytest.mark.needs("go", "npm")
+@pytest.mark.parametrize("client", ["go", "node"])
+def test_go_and_node_consumers_exit_when_the_broker_restarts(workers: Workers, client: str) -> None:
+    program = node() if client == "node" else [str(go_client())]
+    workers.install()
+    consumer = workers.start("consumer", [*program, "consume"])
+
+    restart_broker_under(workers, program)
+
+    assert consumer.wait(TIMEOUT_SECONDS) == 1
+
+
+@pytest.mark.needs("maven", "packages")
+@pytest.mark.parametrize("framework", ["spring", "celery", "dramatiq"])
+def test_framework_consumes_again_after_the_broker_restarts(
+    workers: Workers, framework: str
+) -> None:
+    program = spring() if framework == "spring" else python(f"{framework}_client")
+    workers.install(f"{framework}.yaml")
+    if framework == "dramatiq":
+        workers.start("consumer", [*python("dramatiq"), "dramatiq_client", "--processes", "1"])
+    else:
+        workers.consume(program)
+
+    restart_broker_under(workers, program)
+
+    workers.produce(program, "2")
+    workers.wait_for_output("handled 2")
 
 
 def celery(version: str) -> list[str]:

@@ -28,6 +28,7 @@ if (command === "produce") {
   console.log("trusts", tls.getCACertificates().length);
   await connection.close();
 } else {
+  connection.on("close", () => process.exit(1));
   await channel.prefetch(1);
   await channel.consume(queue, handle);
 }
