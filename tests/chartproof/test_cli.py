@@ -153,7 +153,7 @@ def test_downloading_a_subchart_keeps_the_archive_of_one_with_a_longer_name(
 def test_lint_tries_the_defaults_and_every_case(run: Run) -> None:
     ended = run("lint", CHARTS / "cases")
     assert ended.code == 0
-    assert ended.out.endswith("0 errors, 0 warnings, 1 note in 3 cases: defaults, one, two\n")
+    assert ended.out.endswith("0 errors, 0 warnings, 2 notes in 3 cases: defaults, one, two\n")
 
 
 def test_render_can_skip_the_schema(run: Run) -> None:

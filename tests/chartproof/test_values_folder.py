@@ -304,6 +304,16 @@ def test_lint_warns_about_an_untested_values_file_until_it_is_excluded(
     assert chartproof("lint", "--strict").code == 0
 
 
+def test_lint_reports_each_unused_file_in_ci_once(chartproof: Run) -> None:
+    write(Path("shop"), {"ci/extra.yaml": "", "ci/values-qa.yaml": ""})
+
+    out = chartproof("lint", "--all").out
+
+    assert "shop/ci/extra.yaml: note: no case uses this file" in out
+    assert "shop/ci/values-qa.yaml: warning: no case uses this file" in out
+    assert out.count("no case uses this file") == 2
+
+
 def test_lint_is_silent_about_files_that_are_used_or_are_no_values(chartproof: Run) -> None:
     files = {
         "chartproof.yaml": "chart: web\nenvironments: {values: common-values.yaml}",

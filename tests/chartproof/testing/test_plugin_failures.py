@@ -205,3 +205,12 @@ def test_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.Py
         result.stdout.no_fnmatch_line("*exception*")
         result.stdout.no_fnmatch_line("*collect.py*")
     assert sorted(SNAPSHOTS.rglob("*")) == before
+
+
+def test_unused_file_in_ci_is_named_in_the_summary(pytester: pytest.Pytester) -> None:
+    Path("chart/ci/extra.yaml").write_text("replicas: 5")
+
+    result = pytester.runpytest("--chartproof-update")
+
+    assert result.ret == 0
+    assert result.outlines.count("not tested, because no case uses them: chart/ci/extra.yaml") == 1

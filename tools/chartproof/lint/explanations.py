@@ -24,7 +24,8 @@ charts/ is used, and may be out of date. So does an environment that is encrypte
 environments that matches no file is a warning, or a note if it is shared.
 
 In a values folder, a YAML file with `values` in its name gets a warning if no case uses the file.
-To accept such a file, list it under `environments.exclude`.""",
+Any other YAML file in a chart's ci/ gets a note if no case uses the file. To accept either kind of
+file, list it under `environments.exclude`.""",
     tuple(Severity),
 )
 VALUES_ARE_ACCEPTED = Documented(

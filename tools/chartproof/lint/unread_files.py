@@ -1,15 +1,14 @@
 """Findings about the files that Helm reads differently from chartproof."""
 
 from collections.abc import Iterator
-from pathlib import Path
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.file import all_cases, environments_of
+from chartproof.chart.config.file import environments_of
+from chartproof.chart.config.unused_files import CI_ADVICE, unused_in_ci, unused_values_files
 from chartproof.chart.source.loader import Source
-from chartproof.encryption import find_encrypted
+from chartproof.errors import InputError
 from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, Severity
-from chartproof.workspace import Workspace, is_chart
 
 _LARGE_BYTES = 256 * 1024
 """If the git-ignored files total more than this, they get a warning instead of a note.
@@ -29,12 +28,11 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     """Report the files that chartproof doesn't check, or reads differently from Helm.
 
     These are files that git ignores but .helmignore doesn't, `file://` dependencies whose copy in
-    charts/ may differ from their source, and environments that can't be checked.
+    charts/ may differ from their source, environments that can't be checked, and unused files.
     """
     yield from unchecked_environments(chart)
-    if chart.download:
-        for file in _untested_values_files(chart.path):
-            yield Finding(_UNTESTED, Severity.WARNING, CHART_LOADS.id, template=str(file))
+    if chart.source or chart.download:
+        yield from _unused_files(chart)
     if chart.source is None:
         return
 
@@ -84,30 +82,20 @@ def unchecked_environments(chart: Chart) -> Iterator[Finding]:
         )
 
 
-def _untested_values_files(folder: Path) -> list[Path]:
-    """Return a values folder's unused values files, unless they are encrypted or excluded."""
-    environments = environments_of(folder)
-    cases = all_cases(folder)
-    used = {file.resolve() for case in cases for file in (*case.files, *case.object_files)}
-    unused = [
-        file
-        for file in _files_named_values(folder, Workspace(folder))
-        if file.resolve() not in used
-        and not environments.is_excluded(file.relative_to(folder).as_posix())
-    ]
-    encrypted = find_encrypted(unused)
-    return [file for file in unused if file not in encrypted]
+def _unused_files(chart: Chart) -> Iterator[Finding]:
+    values_files = unused_values_files(chart.path) if chart.download else []
+    for file in values_files:
+        yield Finding(_UNTESTED, Severity.WARNING, CHART_LOADS.id, template=str(file))
 
+    try:
+        in_ci = unused_in_ci(chart.path)
+    except InputError:
+        return  # A run that uses the cases has reported this error, and `lint -f` needs no case.
 
-def _files_named_values(folder: Path, workspace: Workspace) -> Iterator[Path]:
-    """Search a folder, except for links, snapshots, other charts, and what is hidden or ignored."""
-    for path in sorted(folder.iterdir()):
-        if path.name.startswith(".") or path.is_symlink() or workspace.is_ignored(path.resolve()):
-            continue
-        if path.is_file() and path.match("*values*.y*ml"):
-            yield path
-        elif path.is_dir() and path.name != "snapshots" and not is_chart(path):
-            yield from _files_named_values(path, workspace)
+    for file in in_ci:
+        if file not in values_files:  # Only a note, because ci/ may hold other tools' YAML.
+            message = f"no case uses this file, so it isn't tested.\n{CI_ADVICE}"
+            yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
 
 
 def _differing_copies(source: Source) -> Iterator[Finding]:

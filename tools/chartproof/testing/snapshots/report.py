@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
+from chartproof.chart.config.unused_files import CI_ADVICE
 from chartproof.terminal import pluralize
 from chartproof.text_diff import NEW, OLD
 
@@ -35,6 +36,8 @@ class Result:
     written: int = 0
     deleted: Sequence[str] = ()
     has_masked_secrets: bool = False
+    unused_files: Sequence[str] = ()
+    """The YAML files in the chart's ci/ that no case uses."""
 
 
 def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterable[str]]]:
@@ -102,7 +105,7 @@ def color_of(line: str) -> str | None:
 
 
 def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
-    """List what was skipped, deleted or masked, then count the cases and snapshots."""
+    """List what was skipped, deleted, masked or not tested, then count the cases and snapshots."""
     for result in results:
         if result.skip_reason:
             yield f"skipped: {result.skip_reason}"
@@ -111,6 +114,11 @@ def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
     if masked := _abridge(result.case for result in results if result.has_masked_secrets):
         yield f"masked the values of Secrets in the environments: {masked}"
         yield "Passwords elsewhere are not masked, so look before you commit."
+
+    unused_by_chart = dict.fromkeys(", ".join(it.unused_files) for it in results if it.unused_files)
+    if unused_by_chart:
+        yield from (f"not tested, because no case uses them: {files}" for files in unused_by_chart)
+        yield f"{CI_ADVICE}."
 
     counts = [pluralize(charts, "chart")] if charts > 1 else []
     counts.append(pluralize(sum(not result.skip_reason for result in results), "case"))

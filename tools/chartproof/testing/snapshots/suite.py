@@ -14,6 +14,7 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import all_cases
+from chartproof.chart.config.unused_files import unused_in_ci
 from chartproof.chart.rendering.masks import with_secrets_masked
 from chartproof.chart.rendering.pinning import FIXED, Draw
 from chartproof.chart.source.loader import would_load
@@ -59,6 +60,7 @@ class Suite:
                 self.defaults_name = defaults.name
             self.cases.setdefault(self.defaults_name, replace(defaults, name=self.defaults_name))
 
+        self._unused_files = [*map(self._relative, unused_in_ci(folder))]
         self._pins = read_pins(folder)
         self._renders: dict[str, Texts] = {}
 
@@ -95,6 +97,9 @@ class Suite:
 
     def check(self, name: str, *, update: bool) -> Result:
         """Compare a case with its snapshots, or update them. `name` may be a deleted case."""
+        return replace(self._check(name, update=update), unused_files=self._unused_files)
+
+    def _check(self, name: str, *, update: bool) -> Result:
         try:
             return self._compare(name, update=update)
         except ChartproofError as error:
