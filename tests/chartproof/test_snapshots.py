@@ -501,6 +501,49 @@ def test_long_failure_is_cut_but_names_every_changed_file(test: Run) -> None:
     assert "To see every line, update the snapshots and run git diff." in out
 
 
+def write_dashboards(**titles: str) -> None:
+    """Write a ConfigMap with one minified dashboard, a line of 20 KB, for each title."""
+    padding = "panel," * 1700
+    lines = [f"  {key}: '{padding}{title}{padding}'" for key, title in titles.items()]
+    head = "kind: ConfigMap\nmetadata: {name: dashboards}\ndata:"
+    Path("chart/templates/dashboards.yaml").write_text("\n".join([head, *lines]))
+
+
+def test_very_long_line_is_cut_around_its_change_and_stored_whole(test: Run) -> None:
+    write_dashboards(changed="Orders", kept="Queues")
+    test("chart", "--update")
+    write_dashboards(changed="Orderz", kept="Queues")
+
+    code, out, _ = test("chart")
+
+    assert code == 1
+    assert len(out) < 1500
+    assert "panel,Orderspanel" in out
+    assert "panel,Orderzpanel" in out
+    assert "(cut from 20,4" in out
+
+    test("chart", "--update")
+    assert (SNAPSHOTS / "default/dashboards-configmap.yaml").read_text().count("panel,") == 6800
+
+
+def test_changes_that_differ_only_in_the_part_that_is_cut_are_not_merged(test: Run) -> None:
+    write_dashboards(changed="Orders")
+    test("chart", "--update")
+    write_dashboards(changed="Orderz" + "panel," * 100 + "{{ .Values.replicas }}")
+
+    assert test("chart").out.count("FAILED chart, 1 case") == 2
+
+
+def test_error_in_a_very_long_line_names_the_line_without_quoting_it(test: Run) -> None:
+    write_dashboards(broken="{{instance}}")
+
+    code, out, _ = test("chart")
+
+    assert code == 1
+    assert 'dashboards.yaml:4: function "instance" not defined' in out
+    assert "panel" not in out
+
+
 def test_changed_key_that_a_template_has_twice_is_traced_to_no_line(test: Run) -> None:
     block = "kind: Service\nmetadata:\n  name: web\nspec:\n  port: {{ .Values.NAME }}\n"
     first, second = (block.replace("NAME", name) for name in ("replicas", "other"))

@@ -11,7 +11,7 @@ from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, Item, indexed
 from chartproof.testing.snapshots.explain import cause, explain
 from chartproof.testing.snapshots.files import Text
-from chartproof.text_diff import edits
+from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, edits
 from tests.support.charts import chart
 from tests.support.inline import write_chart
 
@@ -117,6 +117,26 @@ def test_notes_are_compared_without_paths() -> None:
         "- Thank you.",
         "+ Thanks.",
     ]
+
+
+def test_each_long_line_is_cut_at_its_own_change_although_a_line_was_inserted() -> None:
+    first, second = "a" * 2000, "b" * 3000
+    old = [f"{first}one{first}", f"{second}two"]
+    new = ["inserted", f"{first}ONE{first}", f"{second}TWO"]
+    lines = [*(Line(OLD, text) for text in old), *(Line(NEW, text) for text in new)]
+
+    shown = [line.text for line in cut_long_lines(lines)]
+
+    expected = ["aonea", "btwo (cut", "inserted", "aONEa", "bTWO (cut"]
+    assert all(part in text for part, text in zip(expected, shown, strict=True))
+    assert max(map(len, shown)) < 300
+
+
+@pytest.mark.parametrize(
+    ("length", "shown"), [(1000, "a" * 1000), (1001, "a" * 200 + "... (cut from 1,001 characters)")]
+)
+def test_added_line_is_cut_to_its_start_only_if_it_is_very_long(length: int, shown: str) -> None:
+    assert [*cut_long_lines([Line(NEW, "a" * length)])] == [Line(NEW, shown)]
 
 
 def test_equal_texts_have_no_difference() -> None:

@@ -1,9 +1,11 @@
 """Readable diffs between a snapshot and new output."""
 
+from bisect import bisect
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import Match, SequenceMatcher, unified_diff
 from itertools import pairwise, takewhile
+from os.path import commonprefix
 
 import yaml
 
@@ -11,6 +13,7 @@ from chartproof.paths import FieldPath, Item, format_path
 
 CONTEXT_LINES = 3
 PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "
+_EXCERPT_LENGTH = 200
 
 
 @dataclass(frozen=True)
@@ -52,6 +55,31 @@ def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
             (CONTEXT, old_lines[after.a : after.a + after.size][:CONTEXT_LINES]),
         )
         yield path, [Line(mark, text) for mark, texts in parts for text in texts]
+
+
+def cut_long_lines(lines: Sequence[Line], longest: int = 1000) -> Iterator[Line]:
+    """Cut each line of more than `longest` characters to the part around its first change.
+
+    Hide secrets first, because a secret that has been cut in two is no longer recognized.
+    """
+    removed, added = (sorted(it.text for it in lines if it.mark == mark) for mark in (OLD, NEW))
+    other_side = {OLD: added, NEW: removed}
+    for line in lines:
+        is_long = len(line.text) > longest
+        yield _excerpt(line, other_side.get(line.mark, [])) if is_long else line
+
+
+def _excerpt(line: Line, others: Sequence[str]) -> Line:
+    """Cut a line to where it first differs from the most similar of the sorted `others`."""
+    index = bisect(others, line.text)
+    neighbors = others[max(index - 1, 0) : index + 1]  # One of these has the longest common prefix.
+    change = max((len(commonprefix([line.text, other])) for other in neighbors), default=0)
+
+    start = max(change - _EXCERPT_LENGTH // 2, 0)
+    end = start + _EXCERPT_LENGTH
+    before, after = "..." if start else "", "..." if end < len(line.text) else ""
+    size = f"(cut from {len(line.text):,} characters)"
+    return Line(line.mark, f"{before}{line.text[start:end]}{after} {size}")
 
 
 def common_path(paths: Sequence[FieldPath]) -> FieldPath:

@@ -26,6 +26,7 @@ _Result = TypeVar("_Result")
 _CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
+_MAX_QUOTED_LENGTH = 1000
 _SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNORECASE)
 """Matches a password, to hide it when an error quotes its line.
 
@@ -301,6 +302,10 @@ def validate(text: str, file: object) -> None:
 
 
 def quote(text: str, line: int) -> str:
-    """Format a source line with its number, for an error message."""
+    """Format a source line with its number, for an error message.
+
+    Return "" for a very long line. Cutting it could split a secret that has yet to be hidden.
+    """
     lines = text.splitlines()
-    return f"{line:6} | {lines[line - 1]}" if 0 < line <= len(lines) else ""
+    is_quoted = 0 < line <= len(lines) and len(lines[line - 1]) <= _MAX_QUOTED_LENGTH
+    return f"{line:6} | {lines[line - 1]}" if is_quoted else ""

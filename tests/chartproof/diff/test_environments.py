@@ -573,6 +573,31 @@ def test_old_and_new_password_are_hidden_inside_another_field(diff: Run) -> None
         assert "shop/(hidden)@db" in out
 
 
+@pytest.mark.parametrize("ending", ["", "\n"], ids=["one line", "text with lines"])
+def test_very_long_value_is_cut_around_its_change_after_passwords_are_hidden(
+    diff: Run, ending: str
+) -> None:
+    password = "marker" * 50  # so long that the cut would split it
+    padding = "panel," * 20_000
+    set_prod(password=password, dsn=f"{padding}{password},Orders,{padding}{ending}")
+    commit(HERE)
+    set_prod(password=password, dsn=f"{padding}{password},Orderz,{padding}{ending}")
+
+    text, markdown = diff().out, diff("--output=markdown").out
+
+    assert len(text + markdown) < 3000
+    assert "marker" not in text + markdown
+    assert "panel,(hidden),Orders,panel" in markdown
+    assert "panel,(hidden),Orderz,panel" in markdown
+
+
+def test_added_value_as_long_as_a_container_is_shown_whole_in_markdown(diff: Run) -> None:
+    commit(HERE)
+    set_prod(dsn="panel," * 500)
+
+    assert "panel," * 500 in diff("--output=markdown").out
+
+
 def test_error_reaches_the_log_from_a_child_process(diff: Run) -> None:
     configure(MASK)
     write(Path("web"), chart_files())

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from markdown_it import MarkdownIt
 
-from chartproof.comparison import MISSING, FieldChange
+from chartproof.comparison import FieldChange
 from chartproof.diff import Verdict
 from chartproof.diff.cases import Skipped
 from chartproof.diff.change import Change, Level
@@ -163,7 +163,7 @@ def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) ->
 def test_markdown_with_a_huge_difference_is_truncated(tmp_path: Path) -> None:
     verdict = with_change(
         planted("only-comments").compare(tmp_path),
-        fields=(FieldChange(("data", "x"), MISSING, "x" * 70_000),),
+        fields=(FieldChange(("data", "x"), "", "x\n" * 35_000),),
     )
     report = format_markdown(verdict)
     assert len(report) < 65_536

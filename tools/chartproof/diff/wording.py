@@ -15,12 +15,14 @@ from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
 from chartproof.semver import Version
 from chartproof.terminal import pluralize, sanitize
-from chartproof.text_diff import NEW, OLD, Line, difference
+from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
 _MAX_LISTED = 5
 _MAX_ITEM_LENGTH = 300
 """Characters to print of a list's item: enough for an RBAC rule, whose verbs come last."""
+_MAX_LINE_LENGTH = 4000
+"""The longest line of a diff that isn't cut: enough for an added container, which is one line."""
 
 
 def one_line(text: str) -> str:
@@ -179,12 +181,10 @@ def diff_lines(field: FieldChange) -> Iterator[str]:
     """Format a field's old and new value as the lines of a diff, below the field's path."""
     if field.path:
         yield f"@ {field.name}"
-    if lines := _line_diff(field):
-        yield from (str(line) for line in lines)
-        return
-    for mark, side in ((OLD, field.old), (NEW, field.new)):
-        if side is not MISSING:
-            yield f"{mark} {_format_value(side)}"
+
+    sides = ((OLD, field.old), (NEW, field.new))
+    whole = [Line(mark, _format_value(side)) for mark, side in sides if side is not MISSING]
+    yield from map(str, cut_long_lines(_line_diff(field) or whole, _MAX_LINE_LENGTH))
 
 
 def _line_diff(field: FieldChange) -> list[Line]:

@@ -16,7 +16,7 @@ from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.testing.snapshots.files import CRDS, Texts
 from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.report import Change
-from chartproof.text_diff import NEW, OLD, Line, edits
+from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, edits
 
 _MAX_CAUSES = 5
 _MAX_TRACED_LINES = 1000
@@ -60,7 +60,8 @@ def explain(
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         is_traceable = len(objects) == 1 and objects[0].text.count("\n") <= _MAX_TRACED_LINES
         for number, (path, diff) in enumerate(edits(old, new.text)):
-            lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*map(str, diff)]
+            shown = map(str, cut_long_lines(diff))
+            lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*shown]
             adds_lines = any(line.mark == NEW for line in diff)
             is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
