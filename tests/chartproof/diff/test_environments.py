@@ -493,6 +493,52 @@ def test_environment_that_refuses_every_upgrade_is_compared_as_two_installs(
     assert error not in out
 
 
+@pytest.mark.parametrize("settings", [MASK, ""], ids=["masked", "unmasked"])
+def test_new_chart_that_misses_a_secret_is_blocked_with_advice_that_lifts_the_block(
+    diff: Run, settings: str
+) -> None:
+    without_lookup = TEMPLATE.replace(".Release.IsUpgrade", "false")
+    old_chart = archive("1.0.0", {"templates/web.yaml": without_lookup})
+    Path("shop/charts/web-1.0.0.tgz").write_bytes(old_chart)
+    configure(settings)
+    set_prod(existingSecret="mine")
+    commit(HERE)
+    depend_on("1.0.1")
+    write(Path("shop"), {"values-dev.yaml": "dsn: bad"})
+
+    for code, out, _ in (diff(), diff("--output=markdown")):
+        assert code == 1
+        assert "in prod, an install renders and only the upgrade fails. If the chart looks" in out
+        assert "environments.objects" in out
+
+    secret = "{apiVersion: v1, kind: Secret, metadata: {name: mine}}"
+    configure(f"{settings}\nenvironments: {{objects: [{secret}]}}")
+    assert diff("--case=prod").code == 0
+
+
+@pytest.mark.parametrize(
+    "check",
+    [
+        '{{ if .Release.IsUpgrade }}{{ fail "a volume cannot grow" }}{{ end }}',
+        '{{ if and .Release.IsUpgrade (not .Values.secret) }}{{ fail "too big" }}{{ end }}',
+        '{{ fail "set a password" }}',
+        '{{ if lookup "v1" "Secret" "default" "web" }}{{ fail "the password changed" }}{{ end }}',
+    ],
+    ids=["other subject", "word in the source", "install fails too", "Secret was found"],
+)
+def test_refusal_that_no_missing_secret_explains_gets_no_advice_about_objects(
+    diff: Run, check: str
+) -> None:
+    commit(HERE)
+    bump_chart({"templates/secrets.yaml": check})
+
+    code, out, _ = diff()
+
+    assert code == 1
+    assert "the upgrade fails in dev, prod\nblocked: " in out
+    assert "objects" not in out
+
+
 def test_two_installs_do_not_blame_an_edit_for_generated_values(diff: Run) -> None:
     secret = """
 {{- $installed := lookup "v1" "Secret" .Release.Namespace "generated" }}

@@ -19,6 +19,10 @@ from chartproof.errors import ChartproofError
 from chartproof.paths import fields
 
 REUSE_VALUES = "reuse-values-fails"
+OBJECTS_ADVICE = (
+    "If the chart looks for a Secret that you create, list that Secret under `environments.objects`"
+    " in chartproof.yaml, with all its keys and made-up values"
+)
 
 
 def render_failure(
@@ -55,6 +59,15 @@ def render_failure(
     if _problem(error, new) == routine:
         return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
     return change
+
+
+def may_miss_secret(
+    error: ChartproofError, installed: Release, new: Chart, values: Mapping[str, Any]
+) -> bool:
+    """Return whether an upgrade's error mentions a Secret or password, and an install renders."""
+    if not re.search("secret|password", error.problem, re.IGNORECASE):
+        return False
+    return _upgrade_problem(installed, new, values, as_install=True) is None
 
 
 def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:

@@ -32,9 +32,11 @@ from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
 from chartproof.diff.extra_cases import ExtraCase, ExtraCases
 from chartproof.diff.failures import (
+    OBJECTS_ADVICE,
     REUSE_VALUES,
     find_reuse_values_failure,
     format_error,
+    may_miss_secret,
     render_failure,
 )
 from chartproof.diff.invalid import find_invalid_objects
@@ -89,6 +91,7 @@ class _Outcome(NamedTuple):
     changes: Sequence[Change] = ()
     skipped: Skipped | None = None
     withheld: Sequence[str] = ()
+    may_miss_secret: bool = False
 
 
 @dataclass(frozen=True)
@@ -101,6 +104,7 @@ class Verdict:
 
     `edited` names the environments whose values change, and `not_compared` those that have no
     upgrade to compare. `withheld` are errors for the log only, since they may quote a masked value.
+    `may_miss_secret` names the environments that may fail only because `diff` can't see a Secret.
     """
 
     old: Chart
@@ -113,6 +117,7 @@ class Verdict:
     edited: Sequence[str] = ()
     not_compared: Sequence[Skipped] = ()
     withheld: Sequence[str] = ()
+    may_miss_secret: Sequence[str] = ()
     block: Block | None = None
 
     @property
@@ -223,6 +228,7 @@ class _Comparison:
         self.upgrades: list[Upgrade] = []
         self.skipped: list[Skipped] = []
         self.withheld: list[str] = []
+        self.may_miss_secret: list[str] = []
 
     def compare_selected_cases(self) -> None:
         """Compare the charts' own cases, or those that the user chose."""
@@ -234,6 +240,8 @@ class _Comparison:
                 self.by_case.append((pair.new.name, outcome.changes))
             if outcome.upgrade:
                 self.upgrades.append(outcome.upgrade)
+            if outcome.may_miss_secret:
+                self.may_miss_secret.append(pair.new.name)
             self.withheld += outcome.withheld
 
     def compare_extra_cases(self, extras: Iterable[ExtraCase]) -> None:
@@ -271,6 +279,7 @@ class _Comparison:
             edited=self.edited,
             not_compared=self.not_compared,
             withheld=[without_known(error, secrets) for error in self.withheld],
+            may_miss_secret=self.may_miss_secret,
         )
 
 
@@ -432,7 +441,7 @@ def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair)
     (failure,) = outcome.changes
     if failure.is_routine:
         return _compare_installs(old, new, masks, pair, _log_entry(pair, failure))
-    return _report_refusal(failure, masks, pair)
+    return _report_refusal(failure, masks, pair)._replace(may_miss_secret=outcome.may_miss_secret)
 
 
 def _compare_installs(
@@ -452,11 +461,8 @@ def _compare_installs(
             return _Outcome(skipped=skipped, withheld=[upgrade_error])
         outcome = _report_refusal(failure, masks, pair)
 
-    instead = (
-        "Only two installs were compared, one before and one after your change. If the chart looks"
-        " for a Secret that you create, list that Secret under `objects` in chartproof.yaml"
-    )
-    skipped = Skipped(name, f"{reason}. {_SEE_THE_LOG}. {instead}")
+    instead = "Only two installs were compared, one before and one after your change"
+    skipped = Skipped(name, f"{reason}. {_SEE_THE_LOG}. {instead}. {OBJECTS_ADVICE}")
     return outcome._replace(skipped=skipped, withheld=[upgrade_error, *outcome.withheld])
 
 
@@ -489,7 +495,9 @@ def _compare_case(
         upgrade = simulate_upgrade(installed, new, pair.new, as_install=as_install)
     except ChartproofError as error:
         failure = render_failure(error, installed, new, pair.new.values, as_install=as_install)
-        return _Outcome(changes=[without_secrets(failure, collect_secrets([installed], masks))])
+        failure = without_secrets(failure, collect_secrets([installed], masks))
+        may_miss = pair.is_environment and may_miss_secret(error, installed, new, pair.new.values)
+        return _Outcome(changes=[failure], may_miss_secret=may_miss)
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
     changes += _routine_changes(upgrade)

@@ -10,7 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.blocking import Block
 from chartproof.diff.change import Change, Level, differences_of, is_digest
-from chartproof.diff.failures import REUSE_VALUES
+from chartproof.diff.failures import OBJECTS_ADVICE, REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
 from chartproof.semver import Version
@@ -76,6 +76,8 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     if refused := [change for change in verdict.changes if change.is_refused]:
         cases = dict.fromkeys(case for change in refused for case in change.cases)
         yield f"the upgrade fails in {', '.join(cases)}"
+    if names := ", ".join(verdict.may_miss_secret):
+        yield f"in {names}, an install renders and only the upgrade fails. {OBJECTS_ADVICE}"
     if any(change.rule == REUSE_VALUES for change in verdict.changes):
         yield "the upgrade fails with --reuse-values"
 
