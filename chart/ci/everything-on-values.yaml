@@ -174,7 +174,7 @@ broker:
         - topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
-              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
 workerDefaults:
   image:
     registry: ghcr.io

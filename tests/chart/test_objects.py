@@ -9,6 +9,7 @@ import pytest
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
 from chartproof.kubernetes.schemas import parse_version, schemas_for
+from chartproof.lint.rules import url_names_a_service
 from tests.chart.support.pods import containers, pod_specs, violations
 from tests.chart.support.rendering import Render
 from tests.chart.support.sizes import spare_bytes
@@ -121,6 +122,15 @@ def test_failed_sync_leaves_no_hook_config_map_for_its_retry_to_lose(release: Re
 def test_release_has_no_rbac_objects(release: Release) -> None:
     kinds = {manifest.kind for manifest in release.manifests}
     assert not kinds & {"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}
+
+
+@pytest.mark.parametrize("name", ["demo", "shop"])
+def test_release_named_as_in_the_docs_has_no_address_that_lint_refuses(
+    render: Render, name: str
+) -> None:
+    """The runtime's docstrings ship in ConfigMaps, where lint takes an example for an address."""
+    release = render({"broker": {"replicas": 3}}, RenderOptions(release=name, namespace="shop"))
+    assert [finding.message for finding in url_names_a_service.check(release)] == []
 
 
 def test_the_longest_release_name_leaves_room_for_what_kubernetes_appends(render: Render) -> None:

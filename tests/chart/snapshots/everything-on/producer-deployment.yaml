@@ -46,7 +46,7 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution:
             - labelSelector:
                 matchLabels:
-                  app.kubernetes.io/instance: release-name
+                  app.kubernetes.io/name: messaging
               topologyKey: topology.kubernetes.io/zone
       automountServiceAccountToken: false
       containers:

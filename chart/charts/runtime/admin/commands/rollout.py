@@ -16,7 +16,7 @@ class Rollout:
     service: str
     """The DNS name of a headless Service that selects the ready pods of this revision."""
     hosts: Sequence[str]
-    """The DNS name of each broker, such as demo-broker-0.demo-broker-nodes.shop.svc."""
+    """The full DNS name of each broker's pod, under the brokers' headless Service."""
 
     def pending_hosts(self) -> list[str]:
         """Return the brokers that have an older revision, or aren't ready."""
