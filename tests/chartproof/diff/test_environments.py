@@ -637,6 +637,21 @@ def test_very_long_value_is_cut_around_its_change_after_passwords_are_hidden(
     assert "panel,(hidden),Orderz,panel" in markdown
 
 
+@pytest.mark.parametrize("start", ["panel," * 15, "panel," * 20_000], ids=["long", "very long"])
+def test_text_report_shows_the_change_in_values_that_start_alike(diff: Run, start: str) -> None:
+    password = "marker" * 50  # so long that the cut would split it
+    set_prod(password=password, dsn=f"{start}{password},Orders")
+    commit(HERE)
+    set_prod(password=password, dsn=f"{start}{password},Orderz")
+
+    out = diff().out
+
+    assert "panel,(hidden),Orders" in out
+    assert "panel,(hidden),Orderz" in out
+    assert "marker" not in out
+    assert len(out) < 1500
+
+
 def test_added_value_as_long_as_a_container_is_shown_whole_in_markdown(diff: Run) -> None:
     commit(HERE)
     set_prod(dsn="panel," * 500)

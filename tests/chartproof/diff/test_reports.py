@@ -15,6 +15,7 @@ from chartproof.diff.cases import Skipped
 from chartproof.diff.change import Change, Level
 from chartproof.diff.markdown import format_markdown
 from chartproof.diff.reports import format_json
+from chartproof.diff.wording import format_difference
 from tests.chartproof.diff.planted import planted, text_of
 
 SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")
@@ -158,6 +159,15 @@ def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) ->
     report = format_markdown(replace(verdict, changes=changes), limit)
     assert limit - 200 < len(report) <= limit
     assert report.count("<details>") == report.count("</details>")
+
+
+def test_long_item_of_a_list_is_cut_around_its_change() -> None:
+    start = "panel," * 100
+    shown = format_difference(FieldChange(("args",), [f"{start}Orders"], [f"{start}Orderz"]))
+
+    assert "panel,Orders" in shown
+    assert "panel,Orderz" in shown
+    assert start not in shown
 
 
 def test_markdown_with_a_huge_difference_is_truncated(tmp_path: Path) -> None:

@@ -20,7 +20,7 @@ from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, difference
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
 _MAX_LISTED = 5
 _MAX_ITEM_LENGTH = 300
-"""Characters to print of a list's item: enough for an RBAC rule, whose verbs come last."""
+"""The longest list item or value that isn't cut: enough for an RBAC rule, whose verbs come last."""
 _MAX_LINE_LENGTH = 4000
 """The longest line of a diff that isn't cut: enough for an added container, which is one line."""
 
@@ -164,15 +164,19 @@ def format_difference(field: FieldChange) -> str:
     name = f"{field.name}: " if field.path else ""
     if lines := _line_diff(field):
         if isinstance(field.old, list):
-            items = (truncate(f"{line.mark}{line.text}", _MAX_ITEM_LENGTH) for line in lines)
-            return name + ", ".join(items)
+            items = cut_long_lines(lines, _MAX_ITEM_LENGTH)
+            return name + ", ".join(f"{item.mark}{item.text}" for item in items)
         removed = sum(line.mark == OLD for line in lines)
         added = sum(line.mark == NEW for line in lines)
         return f"{name}{pluralize(removed, 'line')} removed, {added} added"
 
     if not field.path:  # An image's tag comes last, so truncating would hide the difference.
         return f"{field.old} -> {field.new}"
-    return f"{name}{_abbreviate(field.old)} -> {_abbreviate(field.new)}"
+
+    old, new = _abbreviate(field.old), _abbreviate(field.new)
+    if old == new:  # The change is further on.
+        old, new = (line.text for line in cut_long_lines(_sides(field), _MAX_ITEM_LENGTH))
+    return f"{name}{old} -> {new}"
 
 
 def _abbreviate(value: Any) -> str:
@@ -183,10 +187,13 @@ def diff_lines(field: FieldChange) -> Iterator[str]:
     """Format a field's old and new value as the lines of a diff, below the field's path."""
     if field.path:
         yield f"@ {field.name}"
+    yield from map(str, cut_long_lines(_line_diff(field) or _sides(field), _MAX_LINE_LENGTH))
 
+
+def _sides(field: FieldChange) -> list[Line]:
+    """Return one line for a field's old value and one for its new value, if it has them."""
     sides = ((OLD, field.old), (NEW, field.new))
-    whole = [Line(mark, _format_value(side)) for mark, side in sides if side is not MISSING]
-    yield from map(str, cut_long_lines(_line_diff(field) or whole, _MAX_LINE_LENGTH))
+    return [Line(mark, _format_value(side)) for mark, side in sides if side is not MISSING]
 
 
 def _line_diff(field: FieldChange) -> list[Line]:
