@@ -516,6 +516,27 @@ def test_new_chart_that_misses_a_secret_is_blocked_with_advice_that_lifts_the_bl
     assert diff("--case=prod").code == 0
 
 
+def test_given_values_that_miss_a_secret_get_advice_that_leads_to_a_comparison(
+    chartproof: Run,
+) -> None:
+    without_lookup = TEMPLATE.replace(".Release.IsUpgrade", "false")
+    write(Path("old"), chart_files() | {"templates/web.yaml": without_lookup})
+    write(Path("new"), chart_files("1.0.1"))
+
+    out = chartproof("diff", "old", "new", "--set=existingSecret=mine").out
+
+    assert "in given values, an install renders and only the upgrade fails. If the chart" in out
+    assert "only an environment gets those objects" in out
+
+    secret = "{apiVersion: v1, kind: Secret, metadata: {name: mine}}"
+    write(Path("new"), {"chartproof.yaml": f"environments: {{objects: [{secret}]}}"})
+    set_prod("old", existingSecret="mine")
+    set_prod("new", existingSecret="mine")
+    code, out, _ = chartproof("diff", "old", "new", "--case=prod")
+    assert code == 0
+    assert "fails" not in out
+
+
 @pytest.mark.parametrize(
     "check",
     [

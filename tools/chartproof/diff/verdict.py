@@ -104,7 +104,7 @@ class Verdict:
 
     `edited` names the environments whose values change, and `not_compared` those that have no
     upgrade to compare. `withheld` are errors for the log only, since they may quote a masked value.
-    `may_miss_secret` names the environments that may fail only because `diff` can't see a Secret.
+    `may_miss_secret` names the cases that may fail only because `diff` can't see a Secret.
     """
 
     old: Chart
@@ -496,7 +496,7 @@ def _compare_case(
     except ChartproofError as error:
         failure = render_failure(error, installed, new, pair.new.values, as_install=as_install)
         failure = without_secrets(failure, collect_secrets([installed], masks))
-        may_miss = pair.is_environment and may_miss_secret(error, installed, new, pair.new.values)
+        may_miss = may_miss_secret(error, installed, new, pair.new.values)
         return _Outcome(changes=[failure], may_miss_secret=may_miss)
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]

@@ -78,6 +78,11 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
         yield f"the upgrade fails in {', '.join(cases)}"
     if names := ", ".join(verdict.may_miss_secret):
         yield f"in {names}, an install renders and only the upgrade fails. {OBJECTS_ADVICE}"
+        if not verdict.new.download:  # In a values folder, every case gets these objects.
+            yield (
+                "only an environment gets those objects, so put your values in a file such as"
+                " values-prod.yaml, in both charts' folders or in a values folder"
+            )
     if any(change.rule == REUSE_VALUES for change in verdict.changes):
         yield "the upgrade fails with --reuse-values"
 
