@@ -122,6 +122,7 @@ class BackgroundPublisher(PublishingListener):
         self._process_id = os.getpid()
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None
+        self._is_closed = False
 
         # pika logs several errors for each failed connection. Our exception has the cause.
         pika_logger = logging.getLogger("pika")
@@ -130,6 +131,7 @@ class BackgroundPublisher(PublishingListener):
 
     def close(self) -> None:
         """Close the connection, if this process has one."""
+        self._is_closed = True  # `_on_tick` closes a connection that is still being opened.
         thread, session = self._thread, self._session
         if thread is None or session is None or os.getpid() != self._process_id:
             return
@@ -147,6 +149,7 @@ class BackgroundPublisher(PublishingListener):
 
         with self._lock:
             super()._enqueue(publications)
+            self._is_closed = False
             if self._thread is None:
                 self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
                 self._thread.start()
@@ -165,21 +168,30 @@ class BackgroundPublisher(PublishingListener):
         """Reconnect for as long as a caller is waiting."""
         for disconnect in reconnect(self, self._load_settings, self._on_tick, MAX_BACKOFF):
             delay = self._on_disconnect(disconnect)
-            self._drop_abandoned()
-            with self._lock:
-                if not self._publisher.waiting:
-                    self._thread = None
-                    return
+            if self._end_if_idle():
+                return
 
             time.sleep(delay)
             if os.getpid() != self._process_id:
                 raise Forked
+            if self._end_if_idle():
+                return
+
+    def _end_if_idle(self) -> bool:
+        """Return True if no caller is waiting. The next message then starts a new thread."""
+        self._drop_abandoned()
+        with self._lock:
+            if not self._publisher.waiting:
+                self._thread = None
+            return self._thread is None
 
     def _on_tick(self, session: Session) -> None:
         # Name the broker now: a caller may time out before any disconnect sets a reason.
         if self.stall_reason == NOT_CONNECTED:
             self.stall_reason = f"{name_broker(session.broker)} {SILENT} {failures.CHECK_BROKER}"
         self.tick()
+        if self._is_closed and session.ready and len(self._publisher) == 0:
+            session.close()
 
     def _on_disconnect(self, disconnect: Disconnect) -> float:
         """Pass a refusal on to the callers. Returns the seconds to wait."""

@@ -5,21 +5,39 @@ from __future__ import annotations
 import asyncio
 import subprocess
 import sys
+import threading
+import time
 from collections.abc import Callable, Iterator
-from contextlib import closing
-from threading import Timer
+from contextlib import closing, contextmanager
+from functools import partial
+from unittest.mock import Mock
 
 import pytest
 
 from rabbitmq_workers import Publisher, PublishError, publish, publish_async, publishing
+from rabbitmq_workers.amqp import background
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.amqp.session import TICK
+from rabbitmq_workers.settings import load_connection
 from tests.support import program
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
 Send = Callable[[float], None]
 """Publishes a message with this timeout."""
+
+
+@contextmanager
+def publishers_end() -> Iterator[None]:
+    """After the block, wait until the thread of each publisher that the block started has ended."""
+    earlier = set(threading.enumerate())
+    yield
+    started = [each for each in set(threading.enumerate()) - earlier if each.name == "publisher"]
+    wait_until(lambda: not any(thread.is_alive() for thread in started))
 
 
 @pytest.fixture
@@ -48,7 +66,8 @@ def send(
         else:
             own.publish("hello", "nowhere", mandatory=False, timeout=timeout)
 
-    with Publisher() as own, publishing._publisher:
+    # A thread that is still connecting would log into the next test.
+    with publishers_end(), Publisher() as own, publishing._publisher:
         yield send
 
 
@@ -76,7 +95,7 @@ def test_connection_lost_midway_is_in_the_exception_and_not_in_the_log(
 ) -> None:
     send(60)
     proxy.silence()
-    Timer(0.05, proxy.down).start()
+    threading.Timer(0.05, proxy.down).start()
 
     cause = rf"(connection to|Can't reach) the broker at 127\.0\.0\.1:{proxy.port}\b"
     with pytest.raises(PublishError, match=cause):
@@ -112,6 +131,39 @@ def test_program_that_sets_pikas_level_gets_its_errors(
     with pytest.raises(PublishError):
         send(0.5)
     assert any(record.name.startswith("pika") for record in caplog.records)
+
+
+def test_publisher_whose_caller_gives_up_during_the_backoff_does_not_connect_again(
+    proxy: FaultProxy, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    publication = Publication(encode_message("hello", "1"), "nowhere")
+    give_up = Mock(side_effect=lambda _seconds: publication.confirm.cancel())
+    monkeypatch.setattr(background, "time", Mock(sleep=give_up))
+    load_settings = Mock(wraps=partial(load_connection, proxy.url))  # Each attempt calls it.
+    proxy.down()
+
+    with publishers_end():
+        background.BackgroundPublisher(load_settings).send([publication])
+
+    assert give_up.called
+    assert load_settings.call_count == 1
+
+
+def test_publisher_that_is_closed_while_it_connects_ends_and_can_publish_again(
+    proxy: FaultProxy,
+) -> None:
+    publisher = Publisher()
+    with publishers_end(), proxy.black_hole(proxy.from_broker):
+        with pytest.raises(PublishError):
+            publisher.publish("hello", "nowhere", mandatory=False, timeout=0.01)
+        publisher.close()
+
+    with publishers_end(), publisher:
+        publisher.publish("hello", "nowhere", mandatory=False, timeout=60)
+        session = publisher._background._session
+        time.sleep(3 * TICK)
+        assert session is not None
+        assert session.open
 
 
 def test_import_leaves_pikas_level_alone() -> None:
