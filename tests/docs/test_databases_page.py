@@ -25,6 +25,7 @@ from devcluster import REPOSITORY
 from devcluster.host.process_group import ProcessGroup
 from devcluster.host.programs import Program
 from rabbitmq_workers import Publisher
+from rabbitmq_workers.consume.reports import describe
 from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.projects import copy_project
 from tests.support.environments import python_with
@@ -469,6 +470,24 @@ def test_async_handler_uses_the_connection_of_an_async_test(postgres: Postgres) 
         return [row["item"] for row in rows]
 
     assert asyncio.run(run_test()) == ["cup"]
+
+
+def test_error_of_asyncpg_is_located_at_the_line_that_queries(postgres: Postgres) -> None:
+    async def divide(connection: Any) -> None:
+        await connection.execute("select 1 / 0")
+
+    async def run_test() -> None:
+        connection = await asyncpg.connect(postgres.url)
+        try:
+            await divide(connection)
+        finally:
+            await connection.close()
+
+    with pytest.raises(asyncpg.DivisionByZeroError) as raised:
+        asyncio.run(run_test())
+
+    line = divide.__code__.co_firstlineno + 1
+    assert describe(raised.value).location == f"test_databases_page.py:{line}"
 
 
 @pytest.mark.parametrize(

@@ -192,7 +192,9 @@ def _package(frame: FrameType) -> str:
 
 def _is_library(frame: FrameType) -> bool:
     file = frame.f_code.co_filename
-    is_generated = file.startswith("<")  # such as the __init__ of a dataclass
+    # Python imports by absolute paths. Cython's frames have relative paths, such as
+    # asyncpg/protocol/protocol.pyx, and the __init__ of a dataclass has the path <string>.
+    is_generated = not Path(file).is_absolute()
     is_standard = file.startswith(STANDARD_LIBRARY)
     return is_generated or is_standard or any(folder in file for folder in LIBRARIES)
 

@@ -59,6 +59,19 @@ def test_code_that_a_library_generates_is_not_the_apps() -> None:
     assert location(("mail", "/app/mail.py"), ("sqlalchemy.orm", "<string>")) == "mail.py:2"
 
 
+@pytest.mark.parametrize(
+    "compiled",
+    [
+        ("asyncpg.protocol.protocol", "asyncpg/protocol/protocol.pyx"),
+        ("lxml.etree", "src/lxml/parser.pxi"),
+        ("falcon.app", "falcon/app.py"),
+    ],
+    ids=["pyx", "pxi", "py"],
+)
+def test_library_that_cython_compiled_is_not_the_apps(compiled: tuple[str, str]) -> None:
+    assert location(("mail", "/app/mail.py"), compiled) == "mail.py:2"
+
+
 def test_timeout_of_async_handler_names_the_line_that_waited() -> None:
     async def handle() -> None:
         await asyncio.sleep(60)
