@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import inspect
 import socket
 import traceback
-from collections.abc import Awaitable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -24,13 +22,10 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from rabbitmq_workers import App, Message, Reject, publish
-from rabbitmq_workers.consume.runners.timeouts import current_watch, timeout_error
+from rabbitmq_workers.consume.runners.event_loop import finish_in_time
 from rabbitmq_workers.handlers import raise_if_retry_or_reject
-from rabbitmq_workers.options import DEFAULT_TIMEOUT
 from rabbitmq_workers.runtime.loader import defined_at
 
-CANCEL_SECONDS = 5
-"""How long an async task has to end after its timeout, before the worker interrupts its thread."""
 MAX_WORKER_IDS = 100_000
 """A publisher can forge a message's attempt, which must not fill the memory."""
 IS_GENERATOR = "is a generator, so its code would never run. Remove its yield."
@@ -78,9 +73,6 @@ class RabbitMQBackend(BaseTaskBackend):
 
         options = dict(self.options)
         app = import_string(options.pop("app"))
-        if inspect.iscoroutinefunction(task.func) and options.get("timeout"):
-            options["timeout"] += CANCEL_SECONDS
-
         for queue in sorted(self.queues):
             if (app, queue, task.module_path) not in _registered:
                 app.consumer(queue, type=task.module_path, **options)(self._handler(task, queue))
@@ -150,24 +142,9 @@ class RabbitMQBackend(BaseTaskBackend):
         if inspect.isgenerator(returned) or inspect.isasyncgen(returned):  # A decorator hid it.
             raise TypeError(f"The task {task.name!r} {IS_GENERATOR}")
         if inspect.isawaitable(returned):
-            returned = self._await_in_time(returned)
-        raise_if_retry_or_reject(returned)
-
-    def _await_in_time(self, call: Awaitable[object]) -> object:
-        """Cancel a coroutine that takes too long. The worker can only interrupt this thread."""
-        wait_for = async_to_sync(asyncio.wait_for)
-        own_timeout = self.options.get("timeout")
-        # Ask the worker whether the default applies, since MQ_TIMEOUT may allow more time.
-        watch = current_watch.get()
-        if own_timeout or watch.timeout != DEFAULT_TIMEOUT:
-            return wait_for(call, own_timeout)
-
-        try:
-            return wait_for(call, DEFAULT_TIMEOUT - CANCEL_SECONDS)
-        except TimeoutError as error:
-            if watch.overdue_seconds < -CANCEL_SECONDS:  # The task itself has raised the error.
-                raise
-            raise timeout_error(DEFAULT_TIMEOUT, error.__cause__) from None
+            async_to_sync(finish_in_time)(returned)
+        else:
+            raise_if_retry_or_reject(returned)
 
     def _finish(self, result: TaskResult) -> None:
         # Robust, because a receiver's error must not run a finished task again.

@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
+EXTENDED = pytest.mark.extended
 
 PAGE = read_page("guides/workers/databases.md")
 RECIPES = read_files("guides/workers/databases.md") | read_files("guides/workers/django.md")
@@ -177,6 +178,22 @@ def book(message: Message) -> None:
     if message.attempt == 1:
         raise ConnectionError
     connection.commit()
+"""
+HANGING_TASKS = """\
+import asyncio, time
+from asgiref.sync import sync_to_async
+from django.tasks import task
+
+@task
+async def wait():
+    await asyncio.Event().wait()
+
+@task
+async def poll():
+    await sync_to_async(poll_forever)()
+
+def poll_forever():
+    while True: time.sleep(0.01)
 """
 IMMEDIATE_TEST = """\
 from django.test import TestCase
@@ -570,13 +587,42 @@ def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
     django_6_shop: Shop, postgres: Postgres
 ) -> None:
     postgres.execute("insert into orders values (1, 'cup')")
-    assert "21 passed" in django_6_shop.python("-m", "pytest", "-q")
+    assert "23 passed" in django_6_shop.python("-m", "pytest", "-q")
 
     File("immediate.py", IMMEDIATE_TEST).write(django_6_shop.folder)
     command = ["django", "test", "--settings", "store.ci_settings", "immediate"]
     assert "Ran 1 test" in django_6_shop.python("-m", *command)
 
     assert postgres.execute("select id, item from orders") == [(1, "cup")]
+
+
+@pytest.mark.parametrize(
+    ("name", "in_options", "variables", "line"),
+    [
+        pytest.param("wait", 1, {}, 7, id="OPTIONS"),
+        pytest.param("wait", None, {"MQ_TIMEOUT": "1"}, 7, id="MQ_TIMEOUT", marks=EXTENDED),
+        pytest.param("wait", 1, {"MQ_POOL": "processes"}, 7, id="processes", marks=EXTENDED),
+        pytest.param("poll", 1, {}, 11, id="sync_to_async", marks=EXTENDED),
+    ],
+)
+def test_djangos_async_task_that_hangs_is_a_dead_letter_with_its_line_and_its_timeout(
+    django_6_shop: Shop, name: str, in_options: float | None, variables: dict[str, str], line: int
+) -> None:
+    shop = django_6_shop
+    options = f'TASKS["default"]["OPTIONS"] |= {{"retries": 0, "timeout": {in_options}}}'
+    File("store/settings.py", options, is_appended=True).write(shop.folder)
+    File("store/tasks.py", HANGING_TASKS).write(shop.folder)
+    for queue in ("default", "default.dead"):
+        shop.broker.declare(queue, x_queue_type="quorum")
+    shop.send("default", f"store.tasks.{name}", {"args": [], "kwargs": {}})
+
+    command = ["-m", "rabbitmq_workers", "run", "worker:app", "default"]
+    shop.environment |= {"MQ_HEALTH_PORT": "0", "MQ_IDLE_EXIT": "0.2", **variables}
+    assert "restarting" not in shop.python(*command)
+
+    letter = shop.python("-m", "rabbitmq_workers", "dead", "show", "default")
+    assert "HandlerTimeout: The handler ran longer than its timeout of 1 s." in letter
+    assert f'tasks.py", line {line}, in {name}' in letter
 
 
 def test_djangos_own_tasks_run_once_wait_survive_a_restart_and_return_from_the_dead(

@@ -8,14 +8,14 @@ from collections.abc import Callable
 from contextvars import Context, ContextVar
 from importlib import import_module
 from math import inf
-from threading import Timer
+from threading import Event, Timer
 from types import ModuleType
 from typing import Self
 
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.runners.event_loop import CLEANUP_SECONDS, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Call, Invocation
-from rabbitmq_workers.consume.runners.timeouts import Deadline, Watch, current_watch
+from rabbitmq_workers.consume.runners.timeouts import CANCEL_SECONDS, Deadline, Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Message, Result
 
@@ -124,15 +124,23 @@ class Caller:
     def _run_here(self, invocation: Invocation, messages: list[Message]) -> Failures:
         seconds = min(invocation.timeout, self._timeout)
         deadline = Deadline()
+        watch = current_watch.get()
+        has_returned = Event()
+
+        def interrupt() -> None:
+            # As in a worker, a cancelled task gets time to end.
+            if watch.task and has_returned.wait(CANCEL_SECONDS):
+                return
+            deadline.enforce(inf)  # With `inf` as the time, this works even on a frozen clock.
 
         def invoke(call: Call) -> object:
-            # Pass `inf` as the time, so that the timeout works even if the test froze the clock.
-            timer = Timer(seconds, deadline.enforce, [inf])
+            timer = Timer(seconds, interrupt)
             try:
                 timer.start()
                 return invocation.invoke(call)
             finally:
                 timer.cancel()
+                has_returned.set()
 
         failures = invocation.run(deadline.limit(invoke, seconds), messages)
         for failure in failures.values():

@@ -21,6 +21,8 @@ from rabbitmq_workers.options import DEFAULT_TIMEOUT
 
 Argument = TypeVar("Argument")
 
+CANCEL_SECONDS = 5
+"""How long a cancelled task has to end, before the thread that waits for it is interrupted."""
 SPIN_ITERATIONS = 100
 """Loop iterations that give Python the chance to raise a pending exception."""
 raise_in_thread: Any = ctypes.pythonapi.PyThreadState_SetAsyncExc
@@ -54,6 +56,7 @@ class Deadline:
     def __init__(self) -> None:
         self._lock = Lock()
         self._thread_id = 0
+        self._watch: Watch | None = None
         self._expires_at: float | None = None
         self._interrupted = False
 
@@ -84,7 +87,8 @@ class Deadline:
     def enforce(self, now: float) -> None:
         """Interrupt an overdue handler. Call this periodically from another thread."""
         with self._lock:
-            if self._expires_at is None or now < self._expires_at:
+            grace = CANCEL_SECONDS if self._watch and self._watch.task else 0
+            if self._expires_at is None or now < self._expires_at + grace:
                 return
 
             if not self._interrupted:
@@ -94,6 +98,7 @@ class Deadline:
     def _begin(self, seconds: float) -> None:
         with self._lock:
             self._thread_id = get_ident()
+            self._watch = current_watch.get(None)
             self._interrupted = False
             self._expires_at = monotonic() + seconds
 

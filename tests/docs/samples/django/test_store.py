@@ -5,7 +5,7 @@ from functools import wraps
 from unittest.mock import patch
 
 import pytest
-from asgiref.sync import async_to_sync
+from asgiref.sync import async_to_sync, sync_to_async
 from django.db import transaction
 from django.tasks import signals, task
 from django.tasks.exceptions import InvalidTask
@@ -169,30 +169,25 @@ def test_async_task_is_cancelled_at_its_timeout_and_its_slow_receiver_finishes(s
         time.sleep(0.2)
         errors.append(task_result.errors[0].exception_class)
 
-    options = {"app": "jobs.app", "retries": 0, "timeout": 0.1}
+    options = {"app": "jobs.app", "retries": 0, "timeout": 1}
     settings.TASKS = {"default": settings.TASKS["default"] | {"OPTIONS": options}}
     hanging = task(hang)
     signals.task_finished.connect(receiver)
 
     with MemoryBroker(app, raise_errors=False):
         hanging.enqueue()
-    assert errors == [TimeoutError]
-
-
-SHORT_DEFAULT = 2
+    assert errors == [HandlerTimeout]
 
 
 @pytest.fixture
 def run_task(settings, monkeypatch):
-    """Provide a function that runs a task under a worker's timeout, with none in OPTIONS."""
-    monkeypatch.setattr("rabbitmq_workers.django_tasks.DEFAULT_TIMEOUT", SHORT_DEFAULT)
-    monkeypatch.setattr("rabbitmq_workers.django_tasks.CANCEL_SECONDS", SHORT_DEFAULT - 0.5)
-    options = {"app": "jobs.app", "retries": 0}
-    settings.TASKS = {"default": settings.TASKS["default"] | {"OPTIONS": options}}
+    """Provide a function that runs a task under a worker's timeout, and any one in OPTIONS."""
 
-    def run(function, timeout):
+    def run(function, worker_timeout, **options):
+        options |= {"app": "jobs.app", "retries": 0}
+        settings.TASKS = {"default": settings.TASKS["default"] | {"OPTIONS": options}}
         declared = task(function)
-        monkeypatch.setattr(invocation, "DEFAULT_TIMEOUT", timeout)
+        monkeypatch.setattr(invocation, "DEFAULT_TIMEOUT", worker_timeout)
         with MemoryBroker(app) as broker:
             declared.enqueue()
         return broker.consumed("default")
@@ -200,27 +195,60 @@ def run_task(settings, monkeypatch):
     return run
 
 
-async def outlast_the_default():
-    await asyncio.sleep(SHORT_DEFAULT + 0.5)
+async def outlast_the_workers_timeout():
+    await asyncio.sleep(60)
+
+
+async def outlast_its_own_timeout():
+    await asyncio.sleep(60)
+
+
+@pytest.mark.parametrize(
+    ("function", "worker_timeout", "options"),
+    [(outlast_the_workers_timeout, 1, {}), (outlast_its_own_timeout, 3600, {"timeout": 1})],
+)
+def test_async_task_that_is_cancelled_names_its_line_and_its_timeout(
+    run_task, function, worker_timeout, options
+):
+    with pytest.raises(HandlerTimeout, match="its timeout of 1 s") as raised:
+        run_task(function, worker_timeout, **options)
+    assert function.__name__ in [entry.name for entry in raised.traceback]
+
+
+async def take_a_while():
+    await asyncio.sleep(0.3)
+
+
+def test_async_task_with_a_longer_timeout_outlasts_the_workers_timeout(run_task):
+    assert not run_task(take_a_while, 0.1, timeout=3600).dead
 
 
 async def time_out():
     raise TimeoutError("of the task")
 
 
-def test_async_task_without_a_timeout_is_cancelled_at_the_default(run_task):
-    with pytest.raises(HandlerTimeout) as raised:
-        run_task(outlast_the_default, SHORT_DEFAULT)
-    assert "outlast_the_default" in [entry.name for entry in raised.traceback]
-
-
-def test_async_task_in_a_worker_with_a_longer_timeout_outlasts_the_default(run_task):
-    assert not run_task(outlast_the_default, 3600).dead
-
-
 def test_async_task_that_raises_timeout_error_keeps_its_own_error(run_task):
     with pytest.raises(TimeoutError, match="of the task"):
-        run_task(time_out, SHORT_DEFAULT)
+        run_task(time_out, 3600)
+
+
+polls = []
+
+
+async def poll_in_regular_code():
+    def poll():
+        for number in range(3000):
+            polls.append(number)
+            time.sleep(0.01)
+
+    await sync_to_async(poll)()
+
+
+def test_regular_code_that_a_cancelled_task_awaited_is_interrupted(run_task, monkeypatch):
+    monkeypatch.setattr("rabbitmq_workers.testing.caller.CANCEL_SECONDS", 0.1)
+    with pytest.raises(HandlerTimeout):
+        run_task(poll_in_regular_code, 1)
+    assert 0 < len(polls) < 3000
 
 
 def test_task_without_queries_needs_no_database():
