@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from chartproof import Chart, Release
+from devcluster import REPOSITORY
 from devcluster.host.programs import Program
 from tests.support.reconciler_pod import pod_spec
 from tests.support.tools import HELM3, HELM4
@@ -46,6 +47,10 @@ def test_the_icon_needs_no_other_site(chart: Chart) -> None:
     assert b64decode(data).startswith(b"<svg ")
 
 
+def test_the_charts_license_is_the_repositorys(chart: Chart) -> None:
+    assert (chart.path / "LICENSE").read_text() == (REPOSITORY / "LICENSE").read_text()
+
+
 @pytest.mark.parametrize("tool", [HELM4, HELM3], ids=["helm4", "helm3"])
 @pytest.mark.needs("helm4", "helm3")
 def test_a_package_holds_what_a_user_needs_and_nothing_of_the_tests(
@@ -57,6 +62,7 @@ def test_a_package_holds_what_a_user_needs_and_nothing_of_the_tests(
     with tarfile.open(archive) as package:
         files = {name.partition("/")[2] for name in package.getnames()}
     assert {
+        "LICENSE",
         "README.md",
         "values.schema.json",
         "profiles/ha.yaml",
