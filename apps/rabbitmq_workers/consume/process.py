@@ -186,7 +186,12 @@ class ConsumerProcess:
                     " raise MQ_SHUTDOWN_TIMEOUT (in the chart, the worker's"
                     " terminationGracePeriodSeconds)."
                 )
-                if self._restart_plan.stuck_queues:
+                if self._lifespan and self._lifespan.is_starting:
+                    detail = (
+                        "The lifespan never started, because it didn't reach its yield. Find the"
+                        " call that hangs before the yield, and give that call a timeout."
+                    )
+                elif self._restart_plan.stuck_queues:
                     detail = (
                         f"The lifespan didn't end within {seconds:.0f} s. It may be waiting for"
                         " something that the stuck handler holds."

@@ -33,6 +33,11 @@ class RunningLifespan:
         Thread(target=copy_context().run, args=[self._run], name="lifespan", daemon=True).start()
 
     @property
+    def is_starting(self) -> bool:
+        """True until the lifespan has reached its `yield`, or has failed."""
+        return not self._started.done()
+
+    @property
     def has_crashed(self) -> bool:
         """True if the lifespan failed after it started, for example in a task of its task group."""
         return self._ended.done() and self._ended.result() is not None

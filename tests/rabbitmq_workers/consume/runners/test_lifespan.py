@@ -107,6 +107,13 @@ def test_lifespan_hanging_on_close_ends_at_shutdown_timeout(shop: AppHarness, po
     assert "The lifespan didn't end" in worker.wait_for("undrained")["detail"]
 
 
+def test_lifespan_hanging_before_its_yield_is_reported_as_never_started(shop: AppHarness) -> None:
+    worker = shop.run(app(opening="time.sleep(600)"), shutdown_timeout=1)
+    worker.wait_for("opening")
+    assert worker.stop() == Exit.UNDRAINED
+    assert "The lifespan never started" in worker.wait_for("undrained")["detail"]
+
+
 @POOLS
 def test_lifespan_closes_even_if_a_handler_hangs(shop: AppHarness, pool: str) -> None:
     shop.first.publish(b"one")
