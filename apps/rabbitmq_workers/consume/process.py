@@ -118,7 +118,10 @@ class ConsumerProcess:
             self._wait_for_consumers(futures, stop_condition)
 
         exit_codes = [future.result() for future in futures]
-        has_failed = Exit.REFUSED in exit_codes or self._has_lost_lifespan
+        if self._has_lost_lifespan:
+            return Exit.FAILED  # even if the drain that followed left messages unfinished
+
+        has_failed = Exit.REFUSED in exit_codes
         if self._restart_plan.is_due and not (has_failed or stop_condition.is_met):
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()

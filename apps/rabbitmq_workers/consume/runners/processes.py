@@ -45,6 +45,8 @@ EXIT_TIMEOUT = 5.0
 """Seconds to wait for a process to exit before killing it."""
 ORPHAN_TIMEOUT = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
+MIN_START_SECONDS = 300.0
+"""The least time that a replacement process gets to start: that of the chart's startup probe."""
 POLL_INTERVAL_MS = 100
 LIFESPAN_FAILED = 70
 """The exit code of a child process whose lifespan has failed."""
@@ -124,6 +126,7 @@ class Process:
             handler.name: handler.spec.options for handler in spec.create_table().handlers
         }
         self._has_lost_lifespan = False
+        self._start_limit = MIN_START_SECONDS
         self.inspector = Inspector()
         self._start()
 
@@ -145,6 +148,8 @@ class Process:
             raise error
 
         self._is_ready = True
+        # An app that loads a model may have a longer startup probe, which the worker can't see.
+        self._start_limit = max(self._start_limit, 2 * (time.monotonic() - self._started_at))
         if is_shutting_down():
             self.announce_shutdown()
 
@@ -156,13 +161,11 @@ class Process:
     def handle(self, invocation: Invocation, messages: list[Message]) -> Failures:
         """Call the handler in the child, which logs its errors.
 
-        Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
+        Raises HandlerTimeout, ProcessCrashError, or what `_replace_child` raises.
         """
         self._retire_if_due()
         if self._child.poll() is not None:
-            self._clean_up()
-            self._start()
-            self.wait_until_ready()
+            self._replace_child()
 
         self._message_count += len(messages)
         try:
@@ -186,6 +189,24 @@ class Process:
             self._kill()
             self._child.wait()
             return None
+
+    def _replace_child(self) -> None:
+        """Start a new child. Raises like `wait_until_ready`, also if the child hangs."""
+        ending = self._clean_up()
+        if self._has_lost_lifespan and is_shutting_down():
+            raise ProcessCrashError(ending)  # The message goes back to its queue.
+
+        self._start()
+        if not self._connection.poll(self._start_limit):
+            self._kill()
+            self._has_lost_lifespan = True
+            begin_shutdown()  # The next message must not wait for yet another child.
+            raise LifespanError(
+                f"A new process of the pool didn't start within {self._start_limit:.0f} s, so the"
+                " worker stops. Find the call that hangs before your lifespan's yield, or while"
+                " your app is imported, and give that call a timeout."
+            )
+        self.wait_until_ready()
 
     def _wait_for_failures(self, invocation: Invocation) -> dict[int, Failure]:
         """Return a call's failures by index. Meanwhile, answer `Child._allow_traceback`."""
@@ -228,6 +249,7 @@ class Process:
 
     def _start(self) -> None:
         self._is_ready = False
+        self._started_at = time.monotonic()
         self._message_count = 0
         self._socket, child_socket = socket.socketpair()
         inspection, child_inspection = socket.socketpair()

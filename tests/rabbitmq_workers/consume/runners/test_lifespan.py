@@ -9,6 +9,7 @@ import pytest
 
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -209,3 +210,58 @@ def test_replacement_that_cannot_open_its_lifespan_stops_the_worker(shop: AppHar
     worker = shop.run(source, pool="processes")
     assert worker.exit_code() == Exit.FAILED
     assert "postgresql://shop:***@db" in worker.find("failed")[1]["detail"]
+
+
+def with_start_limit(seconds: float, source: str) -> str:
+    """Return an app whose worker allows a new process at least `seconds` to start."""
+    return f"""
+    from rabbitmq_workers.consume.runners import processes
+    processes.MIN_START_SECONDS = {seconds}
+    {source}"""
+
+
+def test_replacement_whose_lifespan_hangs_stops_the_worker_and_loses_no_message(
+    shop: AppHarness,
+) -> None:
+    marker = str(shop.folder / "down")
+    shop.first.publish(b"crash", b"second", b"third", b"fourth")
+    source = app(
+        opening=f"os.path.exists({marker!r}) and time.sleep(600)",
+        handling=f"open({marker!r}, 'w').close(); os._exit(9)",
+    )
+
+    worker = shop.run(with_start_limit(0.1, source), pool="processes")
+
+    assert worker.exit_code() == Exit.FAILED
+    _crash, hang = worker.find("failed")
+    assert "didn't start within" in hang["detail"]
+    assert not worker.find("undrained")
+    wait_until(lambda: shop.first.broker.depth(shop.first.queue) == 4)
+
+
+def test_replacement_whose_lifespan_hangs_exits_with_1_even_beside_an_unfinished_job(
+    shop: AppHarness,
+) -> None:
+    marker = str(shop.folder / "down")
+    shop.first.publish(b"long", b"crash")
+    source = app(
+        opening=f"os.path.exists({marker!r}) and time.sleep(600)",
+        handling=f"body == b'long' and time.sleep(600); open({marker!r}, 'w').close(); os._exit(9)",
+    )
+
+    worker = shop.run(
+        with_start_limit(0.1, source), pool="processes", concurrency=2, shutdown_timeout=1
+    )
+
+    assert worker.exit_code() == Exit.FAILED
+    assert worker.find("undrained", in_flight=1)
+
+
+def test_replacement_may_start_as_slowly_as_the_first_process(shop: AppHarness) -> None:
+    shop.first.publish(b"one", b"two")
+    source = with_start_limit(0.1, app(opening="time.sleep(2)"))
+
+    worker = shop.run(source, pool="processes", max_messages_per_process=1, count=2)
+
+    assert worker.exit_code() == 0
+    assert events(worker, "opened", "finished", "failed") == ["opened", "finished"] * 2
