@@ -579,8 +579,8 @@ workerDefaults:
   # handler and 100 for an async one.
   concurrency: 0
   # -- How many unacknowledged messages each pod may hold. The default, 0, means 4 x `concurrency`,
-  # or 2 x `concurrency` x `batch` for a batch handler. Raise the prefetch if your handler takes
-  # less than a millisecond.
+  # or 2 x `concurrency` x `batch` for a batch handler. Setting a timeout of over 5 minutes lowers
+  # the default. Raise the prefetch if your handler takes less than a millisecond.
   prefetch: 0
   # -- Where the handlers run: threads or processes. Use processes for CPU-bound work.
   pool: threads
