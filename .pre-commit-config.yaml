@@ -1,4 +1,5 @@
-# Runs the checks of `make lint`, and documents the values. All from .venv, so pre-commit installs nothing.
+# Runs the checks of `make lint`, but lints the chart with --quick. It also documents the values.
+# All programs come from .venv, so pre-commit installs nothing.
 repos:
   - repo: local
     hooks:
@@ -17,6 +18,12 @@ repos:
         entry: .venv/bin/codespell
         language: system
         files: ^([^/]+\.md|tests/README\.md|apps/|chart/|docs/|tools/)
+      - id: import-linter
+        name: import-linter
+        entry: env PYTHONPATH=chart/charts/runtime .venv/bin/lint-imports --no-cache --no-logo
+        language: system
+        types: [python]
+        pass_filenames: false
       - id: mypy
         name: mypy
         entry: .venv/bin/mypy
