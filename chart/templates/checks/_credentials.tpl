@@ -113,7 +113,9 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
     {{- $annotations := .metadata.annotations | default dict }}
     {{- $isInRelease := eq (get $annotations "meta.helm.sh/release-name") $.root.Release.Name }}
     {{- $isKept := eq (get $annotations "helm.sh/resource-policy") "keep" }}
-    {{- if and (eq $.secret (get $ "generated")) $isInRelease (not $isKept) }}
+    {{- /* A Secret from extraObjects or from a parent chart is in the release too, but lacks our label. */}}
+    {{- $isOurs := dig "labels" "app.kubernetes.io/name" "" .metadata | eq (include "rabbitmq-workers.name" $.root) }}
+    {{- if and (eq $.secret (get $ "generated")) $isInRelease $isOurs (not $isKept) }}
       - {{ $valuePath }} is {{ $.secret }}, the Secret that the chart generated, which Helm would
         now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
     {{- end }}

@@ -495,6 +495,18 @@ def test_naming_a_generated_secret_is_refused_until_helm_would_keep_it(
     assert render(values, upgrade_with_annotated_secrets(running, {})).manifests
 
 
+def test_own_secret_in_the_release_is_accepted_although_it_has_a_generated_name(
+    render: Render,
+) -> None:
+    name = render({}).get("Secret", "consumer").name
+    own = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
+    own["stringData"] = {"MQ_URL": "amqp://shop:secret@broker"}
+    values = {"consumer": {"existingSecret": name}, "extraObjects": [own]}
+    in_release = {"meta.helm.sh/release-name": RenderOptions().release}
+
+    assert render(values, upgrade_with_annotated_secrets(render(values), in_release)).manifests
+
+
 def test_naming_a_secret_that_the_chart_goes_on_generating_is_accepted(render: Render) -> None:
     running = render(GENERATES_EVERY_SECRET)
     name = running.get("Secret", "consumer").name
