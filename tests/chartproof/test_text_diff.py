@@ -132,6 +132,14 @@ def test_each_long_line_is_cut_at_its_own_change_although_a_line_was_inserted() 
     assert max(map(len, shown)) < 300
 
 
+@pytest.mark.parametrize(("ending", "has_more"), [("two", False), ("TWO", True)])
+def test_cut_line_says_whether_it_hides_another_change(ending: str, has_more: bool) -> None:
+    filler = "a" * 2000
+    lines = [Line(OLD, f"one{filler}two"), Line(NEW, f"longer{filler}{ending}")]
+
+    assert ["with more changes" in it.text for it in cut_long_lines(lines)] == [has_more] * 2
+
+
 @pytest.mark.parametrize(
     ("length", "shown"), [(1000, "a" * 1000), (1001, "a" * 200 + "... (cut from 1,001 characters)")]
 )

@@ -78,7 +78,9 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     start = max(change - _EXCERPT_LENGTH // 2, 0)
     end = start + _EXCERPT_LENGTH
     before, after = "..." if start else "", "..." if end < len(line.text) else ""
-    size = f"(cut from {len(line.text):,} characters)"
+    is_rest_same = any(other.endswith(line.text[end:]) for other in neighbors)
+    more = ", with more changes further on" if neighbors and not is_rest_same else ""
+    size = f"(cut from {len(line.text):,} characters{more})"
     return Line(line.mark, f"{before}{line.text[start:end]}{after} {size}")
 
 
