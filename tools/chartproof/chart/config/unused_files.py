@@ -9,7 +9,7 @@ from chartproof.workspace import Workspace, is_chart
 
 CI_ADVICE = (
     "To test such a file, rename it to ci/NAME-values.yaml. To ignore it, add"
-    " `environments: {exclude: [ci/FILE]}` to the chart's chartproof.yaml"
+    " `environments: {exclude: [ci/FILE, ...]}` to the chart's chartproof.yaml"
 )
 
 
