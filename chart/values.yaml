@@ -694,21 +694,17 @@ workerDefaults:
     minAvailable: ""
     # -- Maximum unavailable pods, as a number or a percentage.
     maxUnavailable: 1
-  # -- The startup probe. It calls the worker's /livez, unless you set httpGet, exec, tcpSocket or
-  # grpc. Set this to null to disable the probe.
-  startupProbe:
-    periodSeconds: 1
-    failureThreshold: 300
-  # -- The readiness probe. By default it calls /readyz, which checks that messages can flow. Set
-  # this to null to disable the probe.
-  readinessProbe:
-    periodSeconds: 5
-    timeoutSeconds: 2
-  # -- The liveness probe. By default it calls /livez, which checks that the worker's I/O loop is
-  # running, and passes even while the broker is down. Set this to null to disable the probe.
-  livenessProbe:
-    periodSeconds: 10
-    timeoutSeconds: 5
+  # -- The startup probe. A Python worker's default probe calls /livez, with {periodSeconds: 1,
+  # failureThreshold: 300}, and your fields change that probe. If you set httpGet, exec, tcpSocket or
+  # grpc, the probe has only your fields, as in a plain pod. Set this to null to disable the probe.
+  startupProbe: {}
+  # -- The readiness probe, which you change or disable like `startupProbe`. A Python worker's default
+  # probe calls /readyz, with {periodSeconds: 5, timeoutSeconds: 2}. It checks that messages can flow.
+  readinessProbe: {}
+  # -- The liveness probe, which you change or disable like `startupProbe`. A Python worker's default
+  # probe calls /livez, with {periodSeconds: 10, timeoutSeconds: 5}. It checks that the worker's I/O
+  # loop is running, and passes even while the broker is down.
+  livenessProbe: {}
   # -- How many seconds a stopping pod has to finish its messages before it is killed. Allow more
   # time than your slowest message takes.
   terminationGracePeriodSeconds: 30

@@ -236,6 +236,7 @@ producer:
   livenessProbe:
     exec:
       command: [cat, /dev/null]
+    timeoutSeconds: 5
   extraContainers:
     - name: tail
       image: ghcr.io/example/tail:1

@@ -118,19 +118,18 @@ annotations:
 {{- end -}}
 
 {{/*
-The probes that are enabled in the values. A probe uses its default handler from `handlers`, unless
-the values give it one. A probe that has neither is left out.
-Usage: dict "componentValues" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
+The probes that are enabled in the values. A probe with its own handler has only the fields in the
+values, as in a plain pod. Any other probe is merged over its default, or left out if it has none.
+Usage: dict "componentValues" VALUES "defaults" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
   {{- $probes := dict -}}
-  {{- range $name, $handler := .handlers -}}
-    {{- with get $.componentValues $name -}}
-      {{- if pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
-        {{- $_ := set $probes $name . -}}
-      {{- else if $handler -}}
-        {{- $_ := set $probes $name (merge (dict) . $handler) -}}
-      {{- end -}}
+  {{- range $name, $probe := pick .componentValues "startupProbe" "readinessProbe" "livenessProbe" -}}
+    {{- $default := get $.defaults $name -}}
+    {{- if pick $probe "httpGet" "exec" "tcpSocket" "grpc" -}}
+      {{- $_ := set $probes $name $probe -}}
+    {{- else if $default -}}
+      {{- $_ := set $probes $name (merge (dict) $probe $default) -}}
     {{- end -}}
   {{- end -}}
 

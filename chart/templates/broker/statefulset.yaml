@@ -56,9 +56,9 @@ spec:
                 "path" (printf "%s/api/health/checks/ready-to-serve-clients" $management.path)
                 "port" $management.port
                 "scheme" (upper $management.scheme)) }}
-          {{- $listens := dict "tcpSocket" (dict "port" $.facts.listener.scheme) }}
+          {{- $listens := and .livenessProbe (dict "tcpSocket" (dict "port" $.facts.listener.scheme)) }}
           {{- $handlers := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
-          {{- with include "rabbitmq-workers.probes" (dict "componentValues" . "handlers" $handlers) }}
+          {{- with include "rabbitmq-workers.probes" (dict "componentValues" . "defaults" $handlers) }}
           {{- . | nindent 10 }}
           {{- end }}
           lifecycle:

@@ -83,15 +83,21 @@ Usage: SCOPE
 {{- end -}}
 
 {{/*
-The probes of a worker's container. With `framework: none` there are no default handlers, so only
+The probes of a worker's container. With `framework: none` there are no default probes, so only
 the probes that have a handler in the values remain.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.probes" -}}
-  {{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
-  {{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
-  {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live -}}
-  {{- include "rabbitmq-workers.probes" (dict "componentValues" .componentValues "handlers" $handlers) -}}
+  {{- $defaults := dict -}}
+  {{- if .hasFramework -}}
+    {{- $live := dict "path" "/livez" "port" "metrics" -}}
+    {{- $ready := dict "path" "/readyz" "port" "metrics" -}}
+    {{- $defaults = dict
+          "startupProbe" (dict "httpGet" $live "periodSeconds" 1 "failureThreshold" 300)
+          "readinessProbe" (dict "httpGet" $ready "periodSeconds" 5 "timeoutSeconds" 2)
+          "livenessProbe" (dict "httpGet" $live "periodSeconds" 10 "timeoutSeconds" 5) -}}
+  {{- end -}}
+  {{- include "rabbitmq-workers.probes" (dict "componentValues" .componentValues "defaults" $defaults) -}}
 {{- end -}}
 
 {{/*

@@ -78,7 +78,6 @@ spec:
               command:
                 - cat
                 - /dev/null
-            periodSeconds: 10
             timeoutSeconds: 5
           ports:
             - name: metrics

@@ -49,10 +49,8 @@ spec:
             - name: metrics
               containerPort: 9000
           readinessProbe:
-            periodSeconds: 5
             tcpSocket:
               port: 9000
-            timeoutSeconds: 2
           resources:
             limits:
               memory: 256Mi
