@@ -491,8 +491,9 @@ workerDefaults:
   # -- The number of pods, unless autoscaling is on.
   replicas: 1
   # -- Requests and limits. Unless you set a memory request, a worker requests as much memory as its
-  # limit. With the default limit of 256Mi, or with no limit, it requests 64Mi. A request above
-  # 256Mi raises the default limit to that request. For no limit, write {limits: {memory: null}}.
+  # limit. If the worker inherits the default limit of 256Mi, or has no limit, it requests 64Mi. A
+  # request above 256Mi raises the default limit to that request. For no limit, write {limits:
+  # {memory: null}}.
   resources:
     requests:
       cpu: 50m

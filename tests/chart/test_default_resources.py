@@ -68,6 +68,10 @@ def test_broker_requests_its_memory_limit_unless_the_request_is_set(
     [
         ("consumer.resources.limits.cpu=1", "64Mi"),
         ("consumer.resources.limits.memory=128Mi", "128Mi"),
+        ("consumer.resources.limits.memory=256Mi", "256Mi"),
+        ("consumer.resources.limits.memory=null", "64Mi"),
+        ("workerDefaults.resources.limits.memory=256Mi", "64Mi"),
+        ("workerDefaults.resources.limits.memory=null", "64Mi"),
         ("workerDefaults.resources.limits.memory=24Gi", "24Gi"),
         ("workerDefaults.resources.limits.memory=24Gi,consumer.resources.limits.memory=1Gi", "1Gi"),
         (

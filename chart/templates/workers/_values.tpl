@@ -105,7 +105,7 @@ Usage: dict "root" $ "image" IMAGE
 
 {{/*
 Gives a worker a memory request, unless the values set one or remove it with null. A worker requests
-its limit, as in Kubernetes, except that the default worker stays small. The 64Mi aren't in
+its limit, as in Kubernetes, but stays small with the default limit or with none. The 64Mi aren't in
 values.yaml, because a template couldn't tell them from a request that the user chose.
 Usage: SCOPE
 */}}
@@ -115,7 +115,7 @@ Usage: SCOPE
   {{- $lacksRequest := and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) -}}
 
   {{- if and $lacksRequest (not (hasKey $requestOverrides "memory")) -}}
-    {{- $limit := dig "limits" "memory" "256Mi" $resources -}}
-    {{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
+    {{- $chosenLimit := and (not .hasDefaultLimit) ($resources.limits).memory -}}
+    {{- $_ := set $resources.requests "memory" ($chosenLimit | default "64Mi") -}}
   {{- end -}}
 {{- end -}}

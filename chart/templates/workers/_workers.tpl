@@ -16,6 +16,7 @@
   installs            whether an init container installs packages
   ports, metricsPort  its container's ports; the number of the one named metrics, if any
   isJob               whether it stops when its source ends
+  hasDefaultLimit     whether neither it nor workerDefaults chooses its memory limit
 */}}
 
 {{/* Adds to a worker the fields above that depend only on its own values. Usage: SCOPE */}}
@@ -45,6 +46,9 @@
     {{- end -}}
   {{- end -}}
 
+  {{- $ownLimit := ((.overrides.resources).limits).memory -}}
+  {{- $limit := ((.componentValues.resources).limits).memory | toString -}}
+
   {{- $_ := merge . (dict
         "ports" $ports
         "hasFramework" $hasFramework
@@ -56,7 +60,8 @@
         "pullPolicy" $image.pullPolicy
         "hasImage" $hasImage
         "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
-        "isJob" (eq (.componentValues.kind | default "") "Job")) -}}
+        "isJob" (eq (.componentValues.kind | default "") "Job")
+        "hasDefaultLimit" (and (not $ownLimit) (eq $limit "256Mi"))) -}}
 {{- end -}}
 
 {{/*
