@@ -4,6 +4,7 @@ Describe a service with `App`, send messages with `publish`, and test both with
 `rabbitmq_workers.testing.MemoryBroker`.
 """
 
+from rabbitmq_workers.amqp.session import connection_parameters
 from rabbitmq_workers.app import App
 from rabbitmq_workers.errors import (
     BadMessageError,
@@ -52,6 +53,7 @@ __all__ = [
     "UnknownTypeError",
     "UnroutableError",
     "WorkersError",
+    "connection_parameters",
     "is_shutting_down",
     "message_type",
     "publish",

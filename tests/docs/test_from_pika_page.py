@@ -6,16 +6,27 @@ import runpy
 import signal
 import subprocess
 import sys
+import threading
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
+import yaml
+from pika.exceptions import AMQPConnectionError, ChannelClosedByBroker
 
+from chartproof import merge
+from rabbitmq_workers import Publisher
+from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.testing import MemoryBroker
+from tests.chart.support.rendering import Render
+from tests.chart.support.running import ChartBroker
 from tests.support.dev_terminal import declare_like_old_services, dev
 from tests.support.guide import File, check_page, read_files, read_page, section
 from tests.support.waiting import wait_until
 
 PAGE = "guides/workers/from-pika.md"
+# Without a cluster, each render would generate other passwords.
+PASSWORDS = {"broker": {"auth": {"password": "admin"}}, "users": {"shop-app": {"password": "shop"}}}
 
 
 @pytest.fixture
@@ -69,3 +80,34 @@ def test_root_model_reads_a_json_array_from_one_message(
         broker.publish(b'[{"id": 1}, {"id": 2}]', "imports")
 
     assert capsys.readouterr().out.splitlines() == ["booked order 1", "booked order 2"]
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_permissions_let_the_cache_listen_and_the_app_still_publish(
+    project: Path, render: Render, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    app = runpy.run_path(str(project / "shop.py"))["app"]
+    cache = runpy.run_path(str(project / "cache.py"))
+    generated = merge(chart_values(app, "shop:app"), PASSWORDS)
+    permissions = yaml.safe_load((project / "values-pika.yaml").read_text())
+
+    def listen_until_the_broker_stops() -> None:
+        with suppress(AMQPConnectionError):
+            cache["listen"]()
+
+    with ChartBroker(render(generated)) as broker:
+        monkeypatch.setenv("MQ_URL", broker.url("shop-app", "shop"))
+        with pytest.raises(ChannelClosedByBroker, match="ACCESS_REFUSED"):
+            cache["listen"]()
+
+        broker.upgrade(render(merge(generated, permissions)))
+        cache["prices"]["cup"] = 450
+        threading.Thread(target=listen_until_the_broker_stops, daemon=True).start()
+        wait_until(lambda: not cache["prices"])
+
+        cache["prices"]["cup"] = 450
+        with Publisher() as publisher:
+            publisher.publish({"id": 1, "amount": 30}, "placed", exchange="shop")
+            publisher.publish({}, "", exchange="cache")
+        wait_until(lambda: not cache["prices"])

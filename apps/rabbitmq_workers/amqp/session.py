@@ -20,7 +20,7 @@ from rabbitmq_workers.address import Host
 from rabbitmq_workers.amqp import failures, tcp
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.loop import SessionLoop
-from rabbitmq_workers.settings import ConnectionSettings
+from rabbitmq_workers.settings import ConnectionSettings, load_connection
 from rabbitmq_workers.telemetry import logs
 
 TICK = 0.1
@@ -102,7 +102,7 @@ class Session:
         self._silence_limit = max(settings.heartbeat, ELECTION_SECONDS)
         self._answered_at = monotonic()
 
-        parameters = connection_parameters(settings, host)
+        parameters = _host_parameters(settings, host)
         self._loop = loop or SessionLoop()
         self._connection = pika.SelectConnection(
             parameters,
@@ -250,7 +250,27 @@ class Session:
             self.close(ConnectionFailure("heartbeat", text), within=0.0)
 
 
-def connection_parameters(settings: ConnectionSettings, host: Host) -> pika.ConnectionParameters:
+def connection_parameters() -> list[pika.ConnectionParameters]:
+    """Return pika's parameters for each of the broker's hosts, for your own pika code.
+
+    Connect with `pika.BlockingConnection(connection_parameters())`. The parameters have the
+    worker's credentials and TLS settings. Call the function again for each new connection, because
+    a password or a certificate may have changed.
+
+    The broker chooses the heartbeat timeout, as is pika's default. `MQ_HEARTBEAT` doesn't apply,
+    because a `BlockingConnection` sends no heartbeats while your callback runs.
+
+    Raises:
+        ConfigError: A setting, such as `MQ_URL`, is missing or invalid.
+    """
+    settings = load_connection()
+    all_parameters = [_host_parameters(settings, host) for host in settings.broker.hosts]
+    for parameters in all_parameters:
+        parameters.heartbeat = None
+    return all_parameters
+
+
+def _host_parameters(settings: ConnectionSettings, host: Host) -> pika.ConnectionParameters:
     """Return pika's parameters for one host. Raises OSError for unreadable TLS files."""
     broker = settings.broker
     ssl_options = None
