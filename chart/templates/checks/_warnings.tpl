@@ -27,6 +27,7 @@ don't do what they seem to.
   {{- $sidecars := include "rabbitmq-workers.warnings.sidecars" . | include "rabbitmq-workers.unwrap" }}
   {{- include "rabbitmq-workers.firstLines" (dict "text" $sidecars "more" "WARNING: and %d more about sidecars.") }}
 
+  {{- include "rabbitmq-workers.warnings.urlReferences" . | include "rabbitmq-workers.unwrap" }}
   {{- include "rabbitmq-workers.warnings.alerts" . | include "rabbitmq-workers.unwrap" }}
   {{- include "rabbitmq-workers.warnings.workers" . | include "rabbitmq-workers.unwrap" }}
 {{- end -}}
@@ -254,6 +255,27 @@ Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
         {{- end }}
       {{- end }}
     {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/* Warns about $(MQ_URL) in a Python worker, which gets the URL as a file. Kubernetes reads $$ as a dollar sign. */}}
+{{- define "rabbitmq-workers.warnings.urlReferences" -}}
+  {{- $paths := list }}
+  {{- range $worker := .facts.frameworkWorkers }}
+    {{- $values := .componentValues }}
+    {{- $mayHaveUrl := or $values.envFrom $values.existingSecret (hasKey $values.env "MQ_URL") }}
+    {{- range $name, $value := $values.env }}
+      {{- if and (not $mayHaveUrl) (toString $value | replace "$$" "" | contains "$(MQ_URL)") }}
+        {{- $section := hasKey ($worker.overrides.env | default dict) $name | ternary $worker.path "workerDefaults" }}
+        {{- $paths = append $paths (printf "%s.env.%s" $section $name) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+
+  {{- range uniq $paths }}
+    WARNING: {{ . }} refers to $(MQ_URL), which stays text in a Python worker, because its pod has no
+      such variable. Set this variable only for workers with framework none. To connect your own pika
+      code, see docs/guides/workers/from-pika.md#connect-your-remaining-pika-code
   {{- end }}
 {{- end -}}
 
