@@ -107,7 +107,7 @@ def create_alembic_project(folder: Path, url: str) -> None:
 
     migrate_script("With Alembic").write(folder)
 
-    with_lock = re.findall(r"(?s)```python\n(with .*?)```", section(PAGE, "With Alembic"))[0]
+    with_lock = re.findall(r"(?s)```python\n(with context.*?)```", section(PAGE, "With Alembic"))[0]
     without_lock = re.sub(r".*pg_advisory.*\n", "", with_lock)
     online_call, locked_call = (textwrap.indent(it, " " * 8) for it in (without_lock, with_lock))
     env = folder / "migrations/env.py"
