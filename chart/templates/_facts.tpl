@@ -142,10 +142,12 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 {{/*
 liveBrokers: the `count` and the `podSpec` of the brokers in the cluster. `havePeers` is true if any
 of them must work with another broker during this upgrade, which includes a broker that it adds.
+`isReady` is true if any of them is ready.
 */}}
 {{- define "rabbitmq-workers.facts.liveBrokers" -}}
   {{- $count := dig "spec" "replicas" 0 .facts.liveStatefulSet -}}
   {{- $pod := dig "spec" "template" dict .facts.liveStatefulSet -}}
+  {{- $isReady := gt (dig "status" "readyReplicas" 0 .facts.liveStatefulSet | int) 0 -}}
 
   {{- /* Some runbooks delete the StatefulSet, and leave its pods running. */ -}}
   {{- if and .Release.IsUpgrade .Values.broker.enabled (not .facts.liveStatefulSet) -}}
@@ -153,11 +155,15 @@ of them must work with another broker during this upgrade, which includes a brok
     {{- if and $orphan (not $orphan.metadata.deletionTimestamp) -}}
       {{- $count = lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 1 -}}
       {{- $pod = $orphan -}}
+      {{- range ($orphan.status).conditions -}}
+        {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) -}}
+      {{- end -}}
     {{- end -}}
   {{- end -}}
 
   {{- $havePeers := and (gt (int $count) 0) (gt (max $count .facts.replicas) 1) -}}
-  {{- $_ := set .facts "liveBrokers" (dict "count" (int $count) "podSpec" $pod.spec "havePeers" $havePeers) -}}
+  {{- $brokers := dict "count" (int $count) "podSpec" $pod.spec "havePeers" $havePeers "isReady" $isReady -}}
+  {{- $_ := set .facts "liveBrokers" $brokers -}}
 {{- end -}}
 
 {{/* version: the RabbitMQ version to install; empty if unknown. */}}

@@ -178,12 +178,7 @@ new or restarted broker that has another cookie.
   {{- if not $liveCookie }}
     {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
   {{- else if and $auth.existingSecret (not $secret) }}
-    {{- /*
-    Allow a missing Secret if extraObjects names it: an object there, such as an ExternalSecret, may
-    create it.
-    */}}
-    {{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret) }}
-    {{- if not (include (print .Template.BasePath "/extra-objects.yaml") . | regexMatch $nameField) }}
+    {{- if not (include "rabbitmq-workers.mayCreate" (dict "root" . "kind" "Secret" "name" $auth.existingSecret)) }}
       - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a
         broker would stop. Correct the name, or first create that Secret with the cookie in
         {{ $live.name }}

@@ -30,6 +30,7 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
     {{- include "rabbitmq-workers.checks.secrets" . }}
     {{- include "rabbitmq-workers.checks.ignoredPasswords" . }}
     {{- include "rabbitmq-workers.checks.cookie" . }}
+    {{- include "rabbitmq-workers.checks.brokerReferences" . }}
 
     {{- or (include "rabbitmq-workers.checks.tlsSource" .) (include "rabbitmq-workers.checks.tls" .) }}
     {{- include "rabbitmq-workers.checks.ports" . }}

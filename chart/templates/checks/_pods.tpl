@@ -1,0 +1,94 @@
+{{/*
+Reports each Secret, ConfigMap or key for which a broker's new pod would wait, after Kubernetes has
+stopped the old pod. While no broker is ready, as in a first install, the object may come later.
+*/}}
+{{- define "rabbitmq-workers.checks.brokerReferences" -}}
+  {{- if .facts.liveBrokers.isReady }}
+    {{- $broker := .Values.broker }}
+
+    {{- /* checks.existingSecret reports the keys of these two Secrets, and checks.cookie has better advice. */}}
+    {{- $secrets := dict "tls" (and $broker.tls.enabled $broker.tls.existingSecret) }}
+    {{- if and $broker.auth.existingSecret (not (include "rabbitmq-workers.checks.cookie" .)) }}
+      {{- $_ := set $secrets "auth" $broker.auth.existingSecret }}
+    {{- end }}
+    {{- range $section, $name := $secrets }}
+      {{- $scope := dict "root" $ "path" (printf "broker.%s.existingSecret" $section) "kind" "Secret" }}
+      {{- include "rabbitmq-workers.checks.reference" (set $scope "reference" (dict "name" $name)) }}
+    {{- end }}
+
+    {{- $values := pick $broker "env" "envFrom" }}
+    {{- range $key, $list := pick $broker "extraVolumes" "extraContainers" "extraInitContainers" }}
+      {{- $_ := set $values $key (include "rabbitmq-workers.rendered" (dict "root" $ "value" $list) | fromYamlArray) }}
+    {{- end }}
+    {{- range $key, $value := $values }}
+      {{- include "rabbitmq-workers.checks.referencesIn" (dict "root" $ "path" (print "broker." $key) "value" $value) }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/*
+Checks the fields that name a Secret or ConfigMap, such as `secret` and `configMapKeyRef`, at any depth
+of a value. The schema doesn't look inside containers and volumes, so the value can have any shape.
+Usage: dict "root" $ "path" PATH "value" MAP_OR_LIST
+*/}}
+{{- define "rabbitmq-workers.checks.referencesIn" -}}
+  {{- range $field, $child := .value }}
+    {{- $kind := toString $field | trimSuffix "Ref" | trimSuffix "Key" | title }}
+    {{- if and (has $kind (list "Secret" "ConfigMap")) (kindIs "map" $child) (not $child.optional) }}
+      {{- $scope := dict "root" $.root "path" $.path "kind" $kind "reference" $child "canBeOptional" true }}
+      {{- include "rabbitmq-workers.checks.reference" $scope }}
+    {{- end }}
+
+    {{- if has (kindOf $child) (list "map" "slice") }}
+      {{- include "rabbitmq-workers.checks.referencesIn" (dict "root" $.root "path" $.path "value" $child) }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/*
+Reports a reference to a missing object or key. A reference has the fields that Kubernetes gives it:
+`name` or `secretName`, and perhaps `key` or `items`.
+Usage: dict "root" $ "path" PATH "kind" KIND "reference" MAP ["canBeOptional" true]
+*/}}
+{{- define "rabbitmq-workers.checks.reference" -}}
+  {{- $name := or .reference.secretName .reference.name "" | toString }}
+  {{- $object := and $name (lookup "v1" .kind .root.Release.Namespace $name) | default dict }}
+  {{- $present := keys ($object.data | default dict) ($object.binaryData | default dict) }}
+
+  {{- $missingKeys := list }}
+  {{- range kindIs "slice" .reference.items | ternary .reference.items (list .reference) }}
+    {{- if and (kindIs "map" .) .key (not (has (toString .key) $present)) }}
+      {{- $missingKeys = append $missingKeys .key }}
+    {{- end }}
+  {{- end }}
+
+  {{- $isMissing := and $name (or (not $object) $missingKeys) }}
+  {{- if and $isMissing (not (include "rabbitmq-workers.mayCreate" (dict "root" .root "kind" .kind "name" $name))) }}
+    {{- if $object }}
+      - {{ .path }} names the {{ .kind }} {{ $name }}, which has no key {{ join ", " $missingKeys }}, so
+        a broker would stop. Correct the key, or first add it to that {{ .kind }}
+    {{- else }}
+      - {{ .path }} names the {{ .kind }} {{ $name }}, but there is no such {{ .kind }}, so a broker
+        would stop. Correct the name, or first create that {{ .kind }}
+    {{- end }}
+    {{- if .canBeOptional -}}
+      . If a parent chart or a CSI driver does that later, add `optional: true` to the reference
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/*
+Prints "true" if this revision may create or change an object, because the chart's own objects or
+extraObjects name it. For example, an ExternalSecret names the Secret that its operator creates.
+Usage: dict "root" $ "kind" (Secret or ConfigMap) "name" NAME
+*/}}
+{{- define "rabbitmq-workers.mayCreate" -}}
+  {{- $ownTemplates := dict
+        "Secret" (list "broker/secret" "broker/users" "broker/tls-secrets" "broker/certificates" "workers/secret")
+        "ConfigMap" (list "broker/configmap" "workers/configmap") -}}
+  {{- $nameField := printf `(\bn|N)ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta .name) -}}
+
+  {{- range append (get $ownTemplates .kind) "extra-objects" -}}
+    {{- if include (printf "%s/%s.yaml" $.root.Template.BasePath .) $.root | regexMatch $nameField }}true{{ end -}}
+  {{- end -}}
+{{- end -}}
