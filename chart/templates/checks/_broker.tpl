@@ -78,7 +78,10 @@ or if the tag has -management, as RabbitMQ's own tags do.
   {{- end }}
 {{- end -}}
 
-{{/* Reports a memory watermark at which the broker would block publishers always, or too late. */}}
+{{/*
+Reports a memory limit that is too small, and a watermark at which the broker would block publishers
+always, or too late. In our runs, a broker was killed with 128Mi, and blocked publishers with 192Mi.
+*/}}
 {{- define "rabbitmq-workers.checks.memory" -}}
   {{- $memory := .facts.memory }}
   {{- $watermark := include "rabbitmq-workers.text" .Values.broker.memoryWatermark }}
@@ -90,6 +93,9 @@ or if the tag has -management, as RabbitMQ's own tags do.
   {{- else if not $memory.watermark }}
     - broker.memoryWatermark is {{ $watermark }} of broker.resources.limits.memory, which is
       {{ $limit }}: set the limit, or the watermark itself, to a quantity such as 2Gi
+  {{- else if and $memory.limit (lt (int64 $memory.limit) (mul 256 1024 1024)) }}
+    - broker.resources.limits.memory is {{ $limit }}, but with less than 256Mi a broker is killed or
+      accepts no messages. Use at least 256Mi to try the chart, and 1Gi or more for real traffic
   {{- else if lt (int64 $memory.watermark) (mul 64 1024 1024) }}
     - broker.memoryWatermark is {{ $watermark }}, which is {{ $memory.watermark }} bytes, but an
       idle broker uses over 64Mi, so the broker would accept no messages. Use a value such as 60%,

@@ -36,11 +36,9 @@ MISTAKES = {
     ),
     "unknown plugin": Mistake("broker.plugins={rabbitmq_shovle}", "image lacks rabbitmq_shovle"),
     "too little memory": Mistake(
-        "broker.resources.requests.memory=70Mi,broker.resources.limits.memory=70Mi,"
-        f"broker.memoryWatermark=65Mi,{GIVE_UP_SOON}",
-        NOT_READY,
-        stops_a_broker=True,
+        "broker.resources.limits.memory=70Mi,broker.memoryWatermark=65Mi", "less than 256Mi"
     ),
+    "missing Secret": Mistake("broker.envFrom[0].secretRef.name=tpyo", "no such Secret"),
     "unfit request": Mistake(
         f"broker.resources.requests.cpu=1000000m,{GIVE_UP_SOON}", NOT_READY, stops_a_broker=True
     ),
