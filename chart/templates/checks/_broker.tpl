@@ -39,6 +39,9 @@
     {{- end }}
   {{- end }}
 
+  {{- $scope := dict "path" "broker" "componentValues" $broker "overrides" $broker }}
+  {{- include "rabbitmq-workers.checks.rootContainers" $scope }}
+
   {{- /*
   Check the pod's mounts here, because older Kubernetes doesn't validate a StatefulSet's pod
   template: it deletes a broker, and then can't create the replacement.

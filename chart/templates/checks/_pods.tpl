@@ -92,3 +92,35 @@ Usage: dict "root" $ "kind" (Secret or ConfigMap) "name" NAME
     {{- if include (printf "%s/%s.yaml" $.root.Template.BasePath .) $.root | regexMatch $nameField }}true{{ end -}}
   {{- end -}}
 {{- end -}}
+
+{{/*
+Reports a container that ends up with both runAsUser 0 and runAsNonRoot, which no kubelet starts. A
+container inherits each of the two from the pod, unless it sets its own.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.checks.rootContainers" -}}
+  {{- $paths := dict }}
+  {{- range list "podSecurityContext" "securityContext" "extraContainers" "extraInitContainers" }}
+    {{- $_ := set $paths . (printf "%s.%s" (hasKey $.overrides . | ternary $.path "workerDefaults") .) }}
+  {{- end }}
+
+  {{- $contexts := dict $paths.securityContext .componentValues.securityContext }}
+  {{- range $key, $containers := pick .componentValues "extraContainers" "extraInitContainers" }}
+    {{- range $i, $container := $containers }}
+      {{- $_ := set $contexts (printf "%s[%d].securityContext" (get $paths $key) $i) $container.securityContext }}
+    {{- end }}
+  {{- end }}
+
+  {{- $pod := .componentValues.podSecurityContext | default dict }}
+  {{- range $path, $context := $contexts }}
+    {{- $own := pick (kindIs "map" $context | ternary $context dict) "runAsUser" "runAsNonRoot" }}
+    {{- $isRoot := eq (dig "runAsUser" $pod.runAsUser $own | toString) "0" }}
+    {{- if and $isRoot (dig "runAsNonRoot" $pod.runAsNonRoot $own) }}
+      {{- $path = empty $own | ternary $paths.podSecurityContext $path }}
+      - {{ $path }} leaves a container with runAsUser 0 while runAsNonRoot is true, so Kubernetes would
+        not start the pod. If that container only runs chown, remove the container: a pod's fsGroup,
+        which the brokers already have, makes its volumes writable. Otherwise set
+        {{ $path }}.runAsNonRoot to false, and use a namespace that allows root
+    {{- end }}
+  {{- end }}
+{{- end -}}

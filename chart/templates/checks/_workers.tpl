@@ -12,6 +12,7 @@
     {{- include "rabbitmq-workers.checks.secondUrl" . }}
     {{- include "rabbitmq-workers.checks.disruptionBudget" . }}
     {{- include "rabbitmq-workers.checks.autoscaling" . }}
+    {{- include "rabbitmq-workers.checks.rootContainers" . }}
     {{- if eq .role "producer" }}
       {{- include "rabbitmq-workers.checks.producer" . }}
     {{- else if .hasFramework }}

@@ -31,3 +31,70 @@ def test_broker_limit_below_256mi_is_refused_and_the_advised_size_passes(
 @pytest.mark.parametrize("sets", [f"{LIMIT}=256Mi", f"{LIMIT}=null,broker.memoryWatermark=128Mi"])
 def test_broker_with_256mi_or_without_a_limit_is_accepted(render_with: Render, sets: str) -> None:
     assert render_with(sets).manifests
+
+
+def containers(**context: Any) -> list[dict[str, Any]]:
+    """Return a harmless container, and one with this security context."""
+    return [{"name": "agent"}, {"name": "chown", "securityContext": context}]
+
+
+@each_section
+@each_list
+def test_added_root_container_is_refused_once_and_the_advice_passes(
+    render: Render, section: str, key: str
+) -> None:
+    (refusal,) = refusals(render, {section: {key: containers(runAsUser=0)}})
+
+    path = f"{section}.{key}[1].securityContext"
+    assert refusal.startswith(path)
+    assert "fsGroup" in refusal
+    assert f"set {path}.runAsNonRoot to false" in refusal
+    assert render({section: {key: containers(runAsUser=0, runAsNonRoot=False)}}).manifests
+
+
+@each_section
+@pytest.mark.parametrize("key", ["podSecurityContext", "securityContext"])
+def test_root_for_the_charts_own_container_is_refused_once_and_the_advice_passes(
+    render: Render, section: str, key: str
+) -> None:
+    sidecar = {"extraContainers": [{"name": "agent"}]}
+
+    (refusal,) = refusals(render, {section: {key: {"runAsUser": 0}, **sidecar}})
+
+    assert f"set {section}.{key}.runAsNonRoot to false" in refusal
+    assert render({section: {key: {"runAsUser": 0, "runAsNonRoot": False}, **sidecar}}).manifests
+
+
+@each_section
+def test_container_that_forbids_the_pods_root_user_is_refused(render: Render, section: str) -> None:
+    values = {
+        "podSecurityContext": {"runAsUser": 0, "runAsNonRoot": False},
+        "extraContainers": containers(runAsNonRoot=True),
+    }
+
+    (refusal,) = refusals(render, {section: values})
+
+    assert refusal.startswith(f"{section}.extraContainers[1].securityContext")
+
+
+@each_section
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"extraInitContainers": containers(runAsUser=1000, runAsGroup=0)},
+        {
+            "extraInitContainers": containers(runAsUser=0),
+            "podSecurityContext": {"runAsNonRoot": False},
+        },
+        {
+            "extraInitContainers": containers(runAsUser=0),
+            "podSecurityContext": {"runAsNonRoot": None},
+        },
+        {"podSecurityContext": {"runAsUser": 0}, "securityContext": {"runAsUser": 1000}},
+    ],
+    ids=["root's group", "pod allows root", "pod doesn't say", "container has another user"],
+)
+def test_container_with_only_one_of_the_two_settings_is_accepted(
+    render: Render, section: str, values: dict[str, Any]
+) -> None:
+    assert render({section: values}).manifests
