@@ -135,8 +135,9 @@ always, or too late. In our runs, a broker was killed with 128Mi, and blocked pu
 {{- end -}}
 
 {{/*
-Reports duplicate volumes and mount paths, mounts without a volume, and mounts inside a read-only
-volume. It reads the rendered pod, because the chart's own volumes depend on other values.
+Reports duplicate volumes and mount paths, mounts without a volume, and a single file inside a
+read-only volume, where the kubelet can only create a folder to mount on. It reads the rendered pod,
+because the chart's own volumes depend on other values.
 Usage: dict "path" PATH "pod" POD_SPEC ["claims" CLAIM_TEMPLATES]
 */}}
 {{- define "rabbitmq-workers.checks.mounts" -}}
@@ -158,17 +159,19 @@ Usage: dict "path" PATH "pod" POD_SPEC ["claims" CLAIM_TEMPLATES]
   {{- end }}
 
   {{- $paths := list -}}
-  {{- $readOnlyPaths := list -}}
-  {{- range (first .pod.containers).volumeMounts }}
+  {{- $mounts := (first .pod.containers).volumeMounts }}
+  {{- range $mounts }}
     {{- $path := trimSuffix "/" .mountPath }}
     {{- if has $path $paths }}
       - {{ $.path }}.extraVolumeMounts has {{ .mountPath }}, but the container already has a mount
         there: choose another path
     {{- end }}
-    {{- range $readOnlyPaths }}
-      {{- if hasPrefix (printf "%s/" .) $path }}
-        - {{ $.path }}.extraVolumeMounts has {{ $path }}, which is in {{ . }}, a read-only mount:
-          choose a path outside it
+    {{- $hasSubPath := or .subPath .subPathExpr }}
+    {{- range $mounts }}
+      {{- $outerPath := trimSuffix "/" .mountPath }}
+      {{- if and $hasSubPath (has .name $readOnlyVolumes) (hasPrefix (printf "%s/" $outerPath) $path) }}
+        - {{ $.path }}.extraVolumeMounts has {{ $path }}, which is in {{ $outerPath }}, a read-only
+          mount. A single file can't be mounted there with subPath, so choose a path outside that mount
       {{- end }}
     {{- end }}
     {{- if not (has .name $volumes) }}
@@ -177,8 +180,5 @@ Usage: dict "path" PATH "pod" POD_SPEC ["claims" CLAIM_TEMPLATES]
     {{- end }}
 
     {{- $paths = append $paths $path }}
-    {{- if has .name $readOnlyVolumes }}
-      {{- $readOnlyPaths = append $readOnlyPaths $path }}
-    {{- end }}
   {{- end }}
 {{- end -}}

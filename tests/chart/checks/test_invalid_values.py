@@ -277,11 +277,12 @@ def test_duplicate_volume_or_mount_is_refused_by_its_name(
         ("consumer", "/run/secrets/rabbitmq/extra", "in /run/secrets/rabbitmq"),
     ],
 )
-def test_mount_inside_a_read_only_mount_is_refused(
+def test_file_inside_a_read_only_mount_is_refused(
     render_with: Render, component: str, path: str, named: str
 ) -> None:
-    own = [f"{component}.extraVolumes[0].name=x", f"{component}.extraVolumeMounts[0].name=x"]
-    found = refusals(render_with, *own, f"{component}.extraVolumeMounts[0].mountPath={path}")
+    mount = f"{component}.extraVolumeMounts[0]"
+    own = [f"{component}.extraVolumes[0].name=x", f"{mount}.name=x", f"{mount}.subPath=file"]
+    found = refusals(render_with, *own, f"{mount}.mountPath={path}")
     begins = f"{component}.extraVolumeMounts has {path}, "
     assert any(each.startswith(begins) and named in each for each in found), found
 

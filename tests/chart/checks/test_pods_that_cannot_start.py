@@ -98,3 +98,30 @@ def test_container_with_only_one_of_the_two_settings_is_accepted(
     render: Render, section: str, values: dict[str, Any]
 ) -> None:
     assert render({section: values}).manifests
+
+
+def nested_mounts(*, is_inner_first: bool, **inner_fields: str) -> dict[str, Any]:
+    """Return values that mount /etc/a/b inside a Secret's mount /etc/a."""
+    mounts = [
+        {"name": "outer", "mountPath": "/etc/a"},
+        {"name": "inner", "mountPath": "/etc/a/b", **inner_fields},
+    ]
+    return {
+        "extraVolumes": [
+            {"name": "outer", "secret": {"secretName": "outer"}},
+            {"name": "inner", "configMap": {"name": "inner"}},
+        ],
+        "extraVolumeMounts": mounts[::-1] if is_inner_first else mounts,
+    }
+
+
+@pytest.mark.parametrize("section", ["broker", "consumer"])
+@pytest.mark.parametrize("is_inner_first", [False, True])
+def test_folder_inside_a_secrets_mount_is_accepted_but_a_single_file_is_refused(
+    render: Render, section: str, is_inner_first: bool
+) -> None:
+    assert render({section: nested_mounts(is_inner_first=is_inner_first)}).manifests
+
+    single_file = nested_mounts(is_inner_first=is_inner_first, subPath="b")
+    (refusal,) = refusals(render, {section: single_file})
+    assert refusal.startswith(f"{section}.extraVolumeMounts has /etc/a/b")
