@@ -86,6 +86,9 @@
 {{- define "rabbitmq-workers.checks.changeAllBrokers" -}}
   {{- if eq .facts.liveBrokers.count 1 -}}
     set broker.replicas to 1 for this upgrade, and add the other brokers in a second upgrade
+  {{- else if lt .facts.replicas .facts.liveBrokers.count -}}
+    {{- /* The guard can't remove brokers that have been stopped. */ -}}
+    first run an upgrade that only lowers broker.replicas to {{ .facts.replicas }}, and then repeat this upgrade
   {{- else -}}
     follow docs/operations/runbooks.md#stop-all-brokers
   {{- end -}}

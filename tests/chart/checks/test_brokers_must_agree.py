@@ -1,15 +1,15 @@
-"""Upgrades that change what all brokers must agree on: the cookie, and TLS between brokers."""
+"""Upgrades that change what all brokers must agree on: the cookie, TLS between them, and its CA."""
 
 from __future__ import annotations
 
-import json
-from base64 import b64encode
+from textwrap import fill
 from typing import Any
 
 import pytest
 
 from chartproof import Release, RenderOptions, merge
-from tests.chart.support.credentials import as_stored
+from tests.chart.support.credentials import secret
+from tests.chart.support.live import first_pod, stateful_set, stored_secret, upgrade_of
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
@@ -31,30 +31,7 @@ each_change = pytest.mark.parametrize(
         pytest.param({}, COOKIE, "broker.auth.erlangCookie", id="cookie"),
     ],
 )
-
-
-def stateful_set(release: Release) -> dict[str, Any]:
-    return release.get("StatefulSet", "broker").body
-
-
-def first_pod(release: Release, **metadata: str) -> dict[str, Any]:
-    """Return the pod that stays when the StatefulSet is deleted with --cascade=orphan."""
-    name = release.get("StatefulSet", "broker").name + "-0"
-    spec = stateful_set(release)["spec"]["template"]["spec"]
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, **metadata}, "spec": spec}
-
-
 running_or_orphaned = pytest.mark.parametrize("brokers", [stateful_set, first_pod])
-
-
-def upgrade_of(release: Release, *brokers: dict[str, Any]) -> RenderOptions:
-    """Describe a cluster with the release's settings, the team's Secret, and these objects."""
-    keys = ("password", "worker-password", "erlang-cookie")
-    data = dict.fromkeys(keys, b64encode(b"the team's").decode())
-    team = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "team"}, "data": data}
-    objects = (team, release.get("ConfigMap", "broker").body, *brokers)
-    secrets = map(as_stored, release.of_kind("Secret"))
-    return RenderOptions(is_upgrade=True, objects=(*map(json.dumps, objects), *secrets))
 
 
 @each_change
@@ -76,7 +53,7 @@ def test_change_while_one_broker_grows_to_three_is_refused_and_the_advice_passes
 
 @each_change
 @running_or_orphaned
-@pytest.mark.parametrize("wanted", [ONE, THREE, {}], ids=["one", "three", "unset"])
+@pytest.mark.parametrize("wanted", [THREE, {}], ids=["three", "unset"])
 def test_change_while_three_brokers_run_is_refused(
     render: Render, before: Values, after: Values, path: str, brokers: Any, wanted: Values
 ) -> None:
@@ -87,6 +64,23 @@ def test_change_while_three_brokers_run_is_refused(
 
     assert refusal.startswith(path)
     assert "runbooks.md#stop-all-brokers" in refusal
+
+
+@each_change
+@running_or_orphaned
+def test_change_while_three_brokers_shrink_to_one_is_refused_and_the_advice_passes(
+    render: Render, before: Values, after: Values, path: str, brokers: Any
+) -> None:
+    running = render(merge(before, THREE))
+    cluster = upgrade_of(running, brokers(running))
+
+    (refusal,) = refusals(render, merge(after, ONE), options=cluster)
+    assert refusal.startswith(path)
+    assert "an upgrade that only lowers broker.replicas to 1" in refusal
+    assert "stop-all-brokers" not in refusal
+
+    shrunk = render(merge(before, ONE), cluster)
+    assert render(merge(after, ONE), upgrade_of(shrunk, stateful_set(shrunk))).manifests
 
 
 @running_or_orphaned
