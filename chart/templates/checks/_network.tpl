@@ -78,6 +78,45 @@
     {{- else if and $isEncrypted (not $isWanted) }}
       - broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot
         mix the two. Keep it on, or {{ include "rabbitmq-workers.checks.changeAllBrokers" . }}
+    {{- else if and $isEncrypted (ne $tls.source "certManager") }}
+      {{- include "rabbitmq-workers.checks.ca" . }}
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
+{{/*
+Reports a switch to a Secret that shares no CA with the running brokers' Secret. While no broker is
+ready, or a rollout is unfinished, the switch may be the repair.
+*/}}
+{{- define "rabbitmq-workers.checks.ca" -}}
+  {{- $live := dict "root" . }}
+  {{- range .facts.liveBrokers.podSpec.volumes }}
+    {{- if eq .name "tls" }}
+      {{- /* broker.certificateSource sorts its items, so ca.crt is the first. */}}
+      {{- $_ := merge $live (dict "name" .secret.secretName "key" (first .secret.items).key) }}
+    {{- end }}
+  {{- end }}
+
+  {{- $status := .facts.liveStatefulSet.status | default dict }}
+  {{- $isSettled := and .facts.liveBrokers.isReady (eq $status.currentRevision $status.updateRevision) }}
+  {{- if and $isSettled $live.name (ne $live.name .facts.tls.server) }}
+    {{- $new := dict "root" . "name" .facts.tls.server "key" .facts.tls.keys.ca }}
+    {{- $newText := (.facts.ca).Cert | default (include "rabbitmq-workers.lookup.secretValue" $new) }}
+    {{- $liveText := include "rabbitmq-workers.lookup.secretValue" $live }}
+
+    {{- $certificate := "BEGINCERTIFICATE-+[^-]+" }}
+    {{- $newCas := regexFindAll $certificate (nospace $newText) -1 }}
+    {{- $liveCas := regexFindAll $certificate (nospace $liveText) -1 }}
+    {{- $differs := and $newCas $liveCas }}
+    {{- range $newCas }}
+      {{- $differs = and $differs (not (has . $liveCas)) }}
+    {{- end }}
+
+    {{- if $differs }}
+      - broker.tls.{{ empty .facts.ca | ternary "existingSecret" "source" }} gives the brokers the Secret
+        {{ $new.name }}, whose CA differs from the one in {{ $live.name }}, so a new or restarted broker
+        could not join. Keep using the Secret {{ $live.name }}, or
+        {{ include "rabbitmq-workers.checks.changeAllBrokers" . }}
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -121,3 +121,108 @@ def test_install_ignores_a_pod_that_an_earlier_release_left(render: Render) -> N
     cluster = RenderOptions(objects=upgrade_of(earlier, first_pod(earlier)).objects)
 
     assert render(merge(TLS, THREE), cluster).manifests
+
+
+def certificate(letter: str, width: int = 64) -> str:
+    """Return a PEM block. The chart compares certificates as text, so it needn't be a real one."""
+    body = fill(letter * 200, width)
+    return f"-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n"
+
+
+OLD_CA, NEW_CA = certificate("a"), certificate("b")
+
+
+def own_tls(name: str, replicas: int = 3, **more: Any) -> Values:
+    tls = {"enabled": True, "source": "existingSecret", "existingSecret": name, **more}
+    return {"broker": {"replicas": replicas, "tls": tls}}
+
+
+def with_certificates(running: Release, brokers: dict[str, Any], **cas: str) -> RenderOptions:
+    """Describe the cluster of a release, with a Secret for each name and CA in `cas`."""
+    others = {"tls.crt": "certificate", "tls.key": "key"}
+    secrets = (stored_secret(name, {"ca.crt": ca, **others}) for name, ca in cas.items())
+    return upgrade_of(running, brokers, *secrets)
+
+
+@running_or_orphaned
+@pytest.mark.parametrize(
+    ("count", "advice"), [(1, "set broker.replicas to 1"), (3, "runbooks.md#stop-all-brokers")]
+)
+@pytest.mark.parametrize(
+    ("before", "after", "path"),
+    [
+        pytest.param(own_tls("old"), own_tls("new"), "broker.tls.existingSecret", id="own"),
+        pytest.param(TLS, own_tls("new"), "broker.tls.existingSecret", id="from-generated"),
+        pytest.param(own_tls("old"), TLS, "broker.tls.source", id="to-generated"),
+    ],
+)
+def test_another_ca_is_refused_if_a_broker_has_or_gets_peers(
+    render: Render, before: Values, after: Values, path: str, count: int, advice: str, brokers: Any
+) -> None:
+    running = render(merge(before, {"broker": {"replicas": count}}))
+    cluster = with_certificates(running, brokers(running), old=OLD_CA, new=NEW_CA)
+
+    (refusal,) = refusals(render, merge(after, THREE), options=cluster)
+
+    assert refusal.startswith(path)
+    assert advice in refusal
+
+
+@pytest.mark.parametrize(
+    "cas",
+    [
+        pytest.param({"old": OLD_CA, "new": OLD_CA}, id="same"),
+        pytest.param({"old": OLD_CA, "new": certificate("a", 76).replace("\n", "\r\n")}, id="CRLF"),
+        pytest.param({"old": OLD_CA, "new": NEW_CA + OLD_CA}, id="new bundle"),
+        pytest.param({"old": f"# Ours\n{OLD_CA}{NEW_CA}", "new": NEW_CA}, id="old bundle"),
+        pytest.param({"new": NEW_CA}, id="old Secret is gone"),
+        pytest.param({"old": OLD_CA, "new": ""}, id="new CA is empty"),
+    ],
+)
+def test_other_secret_is_accepted_if_its_ca_is_shared_or_unknown(
+    render: Render, cas: dict[str, str]
+) -> None:
+    running = render(own_tls("old"))
+    cluster = with_certificates(running, stateful_set(running), **cas)
+
+    assert render(own_tls("new"), cluster).manifests
+
+
+def test_own_secret_with_the_generated_ca_is_accepted(render: Render) -> None:
+    running = render(merge(TLS, THREE))
+    generated_ca = secret(running, "broker-tls")["ca.crt"]
+    cluster = with_certificates(running, stateful_set(running), new=generated_ca)
+
+    assert render(own_tls("new"), cluster).manifests
+
+
+@pytest.mark.parametrize("settings", [{"replicas": 1}, {"interNode": False}], ids=str)
+def test_another_ca_is_accepted_without_tls_between_peers(render: Render, settings: Values) -> None:
+    running = render(own_tls("old", **settings))
+    cluster = with_certificates(running, stateful_set(running), old=OLD_CA, new=NEW_CA)
+
+    assert render(own_tls("new", **settings), cluster).manifests
+
+
+@pytest.mark.parametrize(
+    "state",
+    [
+        pytest.param({"spec": {"replicas": 0}, "status": {"readyReplicas": 0}}, id="stopped"),
+        pytest.param({"status": {"readyReplicas": 0}}, id="failed install"),
+        pytest.param({"status": {"readyReplicas": 2, "currentRevision": "older"}}, id="stuck"),
+    ],
+)
+def test_another_ca_is_accepted_if_it_may_be_the_repair(render: Render, state: Values) -> None:
+    broken = render(own_tls("old"))
+    cluster = with_certificates(broken, merge(stateful_set(broken), state), old=OLD_CA, new=NEW_CA)
+
+    assert render(own_tls("new"), cluster).manifests
+
+
+def test_switch_to_cert_manager_ignores_the_secret_that_it_will_replace(render: Render) -> None:
+    running = render(own_tls("old"))
+    cas = {"old": OLD_CA, "release-name-rabbitmq-workers-broker-tls": NEW_CA}
+    tls = {"enabled": True, "source": "certManager", "certManager": {"issuerRef": {"name": "ca"}}}
+    cluster = with_certificates(running, stateful_set(running), **cas)
+
+    assert render({"broker": {"replicas": 3, "tls": tls}}, cluster).manifests
