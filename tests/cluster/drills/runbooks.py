@@ -474,7 +474,7 @@ def test_backup_of_definitions_restores_a_queue_and_a_user_made_by_hand(on_call:
     wait_for(lambda: "by-hand" in on_call.rabbitmqctl("list_queues", "name"))
     follow_backup_page(on_call, "Export the definitions", "Save the values and Secrets")
 
-    on_call.client.helm("uninstall", "--cascade=foreground", "--wait")
+    list(on_call.run_section("upgrade.md", "Uninstall"))
     on_call.kubectl("delete", "pvc", "--all")
     follow_backup_page(on_call, "Restore the definitions")
 
