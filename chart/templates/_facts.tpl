@@ -107,11 +107,16 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
 - terminating: whether the brokers' StatefulSet is being deleted.
 - liveStatefulSet: the brokers' StatefulSet as it is in the cluster. It is empty if there is none,
   if it is being deleted, or if Helm can't reach the cluster.
+- recordedReplicas: the number of brokers in their ConfigMap in the cluster, or 0. The ConfigMap
+  remembers the number even if the StatefulSet was scaled to 0 or deleted.
 */}}
 {{- define "rabbitmq-workers.facts.liveStatefulSet" -}}
   {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
   {{- $_ := set .facts "terminating" (hasKey ($live.metadata | default dict) "deletionTimestamp") -}}
   {{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $live) -}}
+
+  {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
+  {{- $_ := set .facts "recordedReplicas" (dig "data" "replicas" 0 $settings | int) -}}
 {{- end -}}
 
 {{/*
@@ -126,10 +131,8 @@ Prepares .Values: removes nulls, and evaluates templates in the names of existin
   {{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
 
   {{- if not .facts.hasReplicas -}}
-    {{- /* The ConfigMap remembers the number even if the StatefulSet was scaled to 0 or deleted. */ -}}
-    {{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
     {{- $running := dig "spec" "replicas" 0 .facts.liveStatefulSet -}}
-    {{- $_ := set .facts "replicas" (max 1 $running $recorded | int) -}}
+    {{- $_ := set .facts "replicas" (max 1 $running .facts.recordedReplicas | int) -}}
 
     {{- if and $broker.enabled (gt .facts.replicas 1) -}}
       {{- $_ := set .facts "keptReplicas" (cat
@@ -153,7 +156,7 @@ of them must work with another broker during this upgrade, which includes a brok
   {{- if and .Release.IsUpgrade .Values.broker.enabled (not .facts.liveStatefulSet) -}}
     {{- $orphan := lookup "v1" "Pod" .Release.Namespace (print .facts.broker "-0") -}}
     {{- if and $orphan (not $orphan.metadata.deletionTimestamp) -}}
-      {{- $count = lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 1 -}}
+      {{- $count = max 1 .facts.recordedReplicas -}}
       {{- $pod = $orphan -}}
       {{- range ($orphan.status).conditions -}}
         {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) -}}

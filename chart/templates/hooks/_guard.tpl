@@ -79,9 +79,8 @@ Without `lookup`, an unset broker.replicas renders as 1, even if the release has
 
 {{/* Prints "true" if an upgrade may remove brokers, or must stop an earlier scale-down. Usage: root */}}
 {{- define "rabbitmq-workers.guard.mayShrink" -}}
-  {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
   {{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
-  {{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+  {{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) .facts.recordedReplicas -}}
 
   {{- if not .facts.liveStatefulSet -}}
     {{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
