@@ -84,6 +84,39 @@ def test_file_that_is_used_or_excluded_is_not_named(chartproof: Run, settings: s
     assert "no case uses" not in tested.out + linted.out
 
 
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("", "environments:\n  exclude: [ci/extra.yaml]"),
+        (
+            "environments:\n  namespace: shop",
+            "environments:\n  namespace: shop\n  exclude: [ci/extra.yaml]",
+        ),
+        (
+            "environments:\n  exclude: [values-old.yaml]",
+            "environments:\n  exclude: [values-old.yaml, ci/extra.yaml]",
+        ),
+    ],
+    ids=["no environments", "environments", "exclude"],
+)
+def test_advice_to_ignore_a_file_keeps_out_what_the_repository_excludes(
+    chartproof: Run, before: str, after: str
+) -> None:
+    write(Path(), {"chartproof.yaml": "environments: {exclude: [values-secret.yaml]}"})
+    files = {"ci/extra.yaml": "", "values-secret.yaml": "color: s3cret", "chartproof.yaml": before}
+    write(CHART, files)
+    advice = chartproof("test", "chart", "--update").out
+
+    write(CHART, {"chartproof.yaml": after})
+    code, out, _ = chartproof("test", "chart", "--update")
+
+    snapshots = "".join(file.read_text() for file in Path("tests").rglob("*.yaml"))
+    assert "blue" in snapshots
+    assert "s3cret" not in snapshots
+    assert (code, out) == (0, "chartproof: 2 cases, 2 snapshots unchanged\n")
+    assert "add ci/FILE to the list `exclude` under `environments` in the chart's" in advice
+
+
 def test_file_that_could_not_be_a_case_is_not_named(chartproof: Run) -> None:
     files = {
         "ci/lint.sh": "",

@@ -30,11 +30,13 @@ _PATTERN = re.compile(r"(\.\./)*(?!/)(?!.*(\.\.|\*\*))[^?\[\0*]*\*[^?\[\0]*")
 class Environments:
     """The environments of the chart in `folder`.
 
-    `section` holds the settings under `environments` in chartproof.yaml. Methods raise InputError.
+    `excluded` holds the patterns of `environments.exclude` in chartproof.yaml, and `section` the
+    other settings under `environments`. Methods raise InputError.
     """
 
     folder: Path
     section: Mapping[str, Node]
+    excluded: Collection[str]
 
     def shared_case(self, base: Case) -> Case:
         """Return `base` as an environment, with the settings that all environments share."""
@@ -79,8 +81,7 @@ class Environments:
 
     def is_excluded(self, file: str) -> bool:
         """Return whether `exclude` lists a file, which is given by its path from the chart."""
-        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
-        return any(fnmatchcase(file, pattern) for pattern in excluded)
+        return any(fnmatchcase(file, pattern) for pattern in self.excluded)
 
     def _names_by_file(self) -> dict[Path, str]:
         workspace = Workspace(self.folder)

@@ -90,13 +90,17 @@ def base_case(folder: Path, name: str = DEFAULTS) -> Case:
 def environments_of(folder: Path) -> Environments:
     """Return a chart's environments. Its own settings replace the repository's, key by key.
 
+    Only the two `exclude` lists add up, because the repository's may keep out a file of passwords.
     Raises InputError with the file, line and YAML path.
     """
     section: dict[str, Node] = {}
+    excluded: list[str] = []
     for fields in (shared_sections(folder), sections(folder)):
         if "environments" in fields:
             section |= fields["environments"].fields(KEYS)
-    return Environments(folder, section)
+        if "exclude" in section:
+            excluded += section.pop("exclude").strings()
+    return Environments(folder, section, excluded)
 
 
 def cases_by_name(folder: Path) -> dict[str, Case]:

@@ -8,8 +8,8 @@ from chartproof.encryption import find_encrypted
 from chartproof.workspace import Workspace, is_chart
 
 CI_ADVICE = (
-    "To test such a file, rename it to ci/NAME-values.yaml. To ignore it, add"
-    " `environments: {exclude: [ci/FILE, ...]}` to the chart's chartproof.yaml"
+    "To test such a file, rename it to ci/NAME-values.yaml. To ignore it, add ci/FILE to the list"
+    " `exclude` under `environments` in the chart's chartproof.yaml"
 )
 
 
