@@ -70,6 +70,33 @@ def test_problem_behind_a_switch_is_one_warning_with_the_fewest_options(
     assert finding.cases == (options,)
 
 
+LABELED_VOLUMES = """
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: store}
+spec:
+  selector: {matchLabels: {app: store}}
+  template:
+    metadata: {labels: {app: store}}
+    spec: {containers: [{name: main, image: "store:1"}]}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+        {{- if .Values.labelVolumes }}
+        labels: {version: {{ quote .Chart.Version }}}
+        {{- end }}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+"""
+
+
+def test_version_in_an_immutable_field_behind_a_switch_is_a_warning(tmp_path: Path) -> None:
+    (finding,) = lint_generated(tmp_path, "labelVolumes: false", LABELED_VOLUMES)
+
+    assert finding.rule == "immutable-field-carries-no-version"
+    assert finding.field == "spec.volumeClaimTemplates[0].metadata.labels.version"
+    assert (finding.severity, finding.cases) == (Severity.WARNING, ("--set labelVolumes=true",))
+
+
 @pytest.mark.parametrize(
     ("node", "options"), [({"enum": ["", "b"]}, "--set a=b"), ({"type": "boolean"}, "--set a=true")]
 )

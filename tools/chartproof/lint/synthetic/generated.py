@@ -42,7 +42,7 @@ from chartproof.lint.synthetic.partly_honored import find_partly_honored
 from chartproof.paths import format_path
 
 _Key = tuple[str, object, str]
-_SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
+_SLOW_RULES = ("api-is-served", "release-fits-its-secret")
 """These rules render or compress a release again, which is slow.
 
 They check only the generated cases that render a template that no earlier case did.
