@@ -81,7 +81,7 @@ def test_company_loses_nothing_from_one_broker_to_three_through_a_restart_and_ba
     with loses_nothing(client.target) as ledger:
         too_many = ",".join(f"orders.region-{number}.created" for number in range(200))
         refusal = upgrade(client, f"workers.orders.queues={{{too_many}}}", code=1)
-        assert "give each worker its own `user`" in refusal
+        assert "Give each worker its own `user`" in refusal
         assert client.revision() == 1
 
         upgrade(client, "broker.replicas=3")
