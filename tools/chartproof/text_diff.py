@@ -77,7 +77,9 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
 
     start = max(change - _EXCERPT_LENGTH // 2, 0)
     end = start + _EXCERPT_LENGTH
-    before, after = "..." if start else "", "..." if end < len(line.text) else ""
+    before = "..." if start else ""
+    after = "..." if end < len(line.text) else ""
+
     is_rest_same = any(other.endswith(line.text[end:]) for other in neighbors)
     more = ", with more changes further on" if neighbors and not is_rest_same else ""
     size = f"(cut from {len(line.text):,} characters{more})"
