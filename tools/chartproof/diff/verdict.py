@@ -84,14 +84,14 @@ class _Outcome(NamedTuple):
     """The result of one case. `upgrade` is None if either side fails to render.
 
     A `skipped` case still has a result if two installs were compared in place of its upgrade.
-    `withheld` are errors that the report may not show.
+    `withheld` are errors that the report may not show. `needs_advice` is about a missing Secret.
     """
 
     upgrade: Upgrade | None = None
     changes: Sequence[Change] = ()
     skipped: Skipped | None = None
     withheld: Sequence[str] = ()
-    may_miss_secret: bool = False
+    needs_advice: bool = False
 
 
 @dataclass(frozen=True)
@@ -104,7 +104,7 @@ class Verdict:
 
     `edited` names the environments whose values change, and `not_compared` those that have no
     upgrade to compare. `withheld` are errors for the log only, since they may quote a masked value.
-    `may_miss_secret` names the cases that may fail only because `diff` can't see a Secret.
+    `secret_advice_cases` names the cases that may fail only because `diff` can't see a Secret.
     """
 
     old: Chart
@@ -117,7 +117,7 @@ class Verdict:
     edited: Sequence[str] = ()
     not_compared: Sequence[Skipped] = ()
     withheld: Sequence[str] = ()
-    may_miss_secret: Sequence[str] = ()
+    secret_advice_cases: Sequence[str] = ()
     block: Block | None = None
 
     @property
@@ -228,7 +228,7 @@ class _Comparison:
         self.upgrades: list[Upgrade] = []
         self.skipped: list[Skipped] = []
         self.withheld: list[str] = []
-        self.may_miss_secret: list[str] = []
+        self.secret_advice_cases: list[str] = []
 
     def compare_selected_cases(self) -> None:
         """Compare the charts' own cases, or those that the user chose."""
@@ -240,8 +240,8 @@ class _Comparison:
                 self.by_case.append((pair.new.name, outcome.changes))
             if outcome.upgrade:
                 self.upgrades.append(outcome.upgrade)
-            if outcome.may_miss_secret:
-                self.may_miss_secret.append(pair.new.name)
+            if outcome.needs_advice:
+                self.secret_advice_cases.append(pair.new.name)
             self.withheld += outcome.withheld
 
     def compare_extra_cases(self, extras: Iterable[ExtraCase]) -> None:
@@ -279,7 +279,7 @@ class _Comparison:
             edited=self.edited,
             not_compared=self.not_compared,
             withheld=[without_known(error, secrets) for error in self.withheld],
-            may_miss_secret=self.may_miss_secret,
+            secret_advice_cases=self.secret_advice_cases,
         )
 
 
@@ -441,7 +441,7 @@ def _compare_pair(old: Chart, new: Chart, masks: Sequence[Mask], pair: CasePair)
     (failure,) = outcome.changes
     if failure.is_routine:
         return _compare_installs(old, new, masks, pair, _log_entry(pair, failure))
-    return _report_refusal(failure, masks, pair)._replace(may_miss_secret=outcome.may_miss_secret)
+    return _report_refusal(failure, masks, pair)._replace(needs_advice=outcome.needs_advice)
 
 
 def _compare_installs(
@@ -496,8 +496,10 @@ def _compare_case(
     except ChartproofError as error:
         failure = render_failure(error, installed, new, pair.new.values, as_install=as_install)
         failure = without_secrets(failure, collect_secrets([installed], masks))
-        may_miss = may_miss_secret(error, installed, new, pair.new.values)
-        return _Outcome(changes=[failure], may_miss_secret=may_miss)
+        if pair.is_environment and (failure.is_routine or as_install):
+            return _Outcome(changes=[failure])  # `_compare_installs` gives the advice itself.
+        needs_advice = may_miss_secret(error, installed, new, pair.new.values)
+        return _Outcome(changes=[failure], needs_advice=needs_advice)
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
     changes += _routine_changes(upgrade)

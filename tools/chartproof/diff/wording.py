@@ -76,7 +76,7 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     if refused := [change for change in verdict.changes if change.is_refused]:
         cases = dict.fromkeys(case for change in refused for case in change.cases)
         yield f"the upgrade fails in {', '.join(cases)}"
-    if names := ", ".join(verdict.may_miss_secret):
+    if names := ", ".join(verdict.secret_advice_cases):
         yield f"in {names}, an install renders and only the upgrade fails. {OBJECTS_ADVICE}"
         if not verdict.new.download:  # In a values folder, every case gets these objects.
             yield (
