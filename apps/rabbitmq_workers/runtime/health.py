@@ -25,8 +25,8 @@ MAX_CONNECTIONS = 32
 
 PAUSE_SECONDS = 0.5
 """How long open requests may hold up a restart."""
-RESTART_SECONDS = 300.0
-"""How long a restart may take: as long as the chart's startup probe allows a start."""
+START_SECONDS = 300.0
+"""How long the chart's startup probe allows a start. Restarts and new processes get as long."""
 
 
 class Probes(Protocol):
@@ -47,14 +47,14 @@ class Restarting:
     unready = "restarting"
 
     def __init__(self) -> None:
-        self._deadline = monotonic() + RESTART_SECONDS
+        self._deadline = monotonic() + START_SECONDS
 
     @property
     def stuck(self) -> str | None:
         """Why the liveness probe fails, or None while the app may still be loading."""
         if monotonic() < self._deadline:
             return None
-        return f"the app has not started within {RESTART_SECONDS:g} s"
+        return f"the app has not started within {START_SECONDS:g} s"
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -51,7 +51,7 @@ def test_stalled_io_loop_fails_liveness(status: Status) -> None:
 
 def test_restart_that_never_ends_fails_liveness(monkeypatch: pytest.MonkeyPatch) -> None:
     assert health.Restarting().stuck is None
-    monkeypatch.setattr(health, "RESTART_SECONDS", 0)
+    monkeypatch.setattr(health, "START_SECONDS", 0)
     assert health.Restarting().stuck == "the app has not started within 0 s"
 
 

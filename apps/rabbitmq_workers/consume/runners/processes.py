@@ -36,6 +36,7 @@ from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
+from rabbitmq_workers.runtime.health import START_SECONDS
 from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
@@ -45,8 +46,6 @@ EXIT_TIMEOUT = 5.0
 """Seconds to wait for a process to exit before killing it."""
 ORPHAN_TIMEOUT = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
-MIN_START_SECONDS = 300.0
-"""The least time that a replacement process gets to start: that of the chart's startup probe."""
 POLL_INTERVAL_MS = 100
 LIFESPAN_FAILED = 70
 """The exit code of a child process whose lifespan has failed."""
@@ -126,7 +125,7 @@ class Process:
             handler.name: handler.spec.options for handler in spec.create_table().handlers
         }
         self._has_lost_lifespan = False
-        self._start_limit = MIN_START_SECONDS
+        self._start_limit = START_SECONDS
         self.inspector = Inspector()
         self._start()
 

@@ -216,7 +216,7 @@ def with_start_limit(seconds: float, source: str) -> str:
     """Return an app whose worker allows a new process at least `seconds` to start."""
     return f"""
     from rabbitmq_workers.consume.runners import processes
-    processes.MIN_START_SECONDS = {seconds}
+    processes.START_SECONDS = {seconds}
     {source}"""
 
 
