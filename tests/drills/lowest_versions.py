@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -34,7 +36,7 @@ OLDEST_PYTHON = Program("python3", "python", "3.11.17")
 def lowest_versions(project: Path) -> Iterator[str]:
     """Yield each dependency of a project, pinned to its lower bound."""
     for requirement in map(Requirement, read_toml(project)["project"]["dependencies"]):
-        (bound,) = [it for it in requirement.specifier if it.operator in (">=", "~=")]
+        (bound,) = [it for it in requirement.specifier if it.operator in (">=", "~=", "==")]
         yield f"{requirement.name}=={bound.version}"
 
 
@@ -73,7 +75,10 @@ def test_package_at_its_lowest_versions_passes_its_tests(name: str, tmp_path: Pa
     python = install_lowest(project, tmp_path)
 
     options = ["--quiet", "-p", "no:cacheprovider", "--numprocesses=2", "--dist=loadgroup"]
+    # hatchling needs a newer `packaging` than the workers do. So, like pip, build their wheel in
+    # another environment.
+    env = {**os.environ, "TEST_BUILD_PYTHON": sys.executable}
     # pytest captures the output, and shows it after a failure.
-    done = subprocess.run([python, "-m", "pytest", *options, *selection], cwd=REPOSITORY)
+    done = subprocess.run([python, "-m", "pytest", *options, *selection], cwd=REPOSITORY, env=env)
 
     assert done.returncode == 0

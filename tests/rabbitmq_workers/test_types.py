@@ -145,7 +145,8 @@ BAD = {
 def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Build the wheel and unpack it."""
     folder = tmp_path_factory.mktemp("wheel")
-    building: Words = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
+    python = os.environ.get("TEST_BUILD_PYTHON", sys.executable)  # See drills/lowest_versions.py.
+    building: Words = [python, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
     subprocess.run(building, cwd=APPS, check=True, capture_output=True)
     [wheel] = folder.glob("*.whl")
     zipfile.ZipFile(wheel).extractall(folder / "site")
