@@ -505,8 +505,9 @@ state: the reconciler's two input files, `desired` and `release`, and two checks
 {{- end -}}
 
 {{/*
-revision: a label with a hash of the brokers' pod template, by which hooks tell updated brokers from
-old ones. Hooks can't read the revision label that Kubernetes adds.
+- revision: a label with a hash of the brokers' pod template, by which hooks tell updated brokers from
+  old ones. Hooks can't read the revision label that Kubernetes adds.
+- restartsBrokers: false if the StatefulSet in the cluster already has that pod template.
 
 The hash comes from rendering the StatefulSet before this fact exists, so it covers everything in
 the pod template except this label.
@@ -515,4 +516,7 @@ the pod template except this label.
   {{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}
   {{- $hash := dig "spec" "template" dict $statefulSet | toJson | sha256sum | trunc 10 -}}
   {{- $_ := set .facts "revision" (dict "rabbitmq-workers/revision" $hash) -}}
+
+  {{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
+  {{- $_ := set .facts "restartsBrokers" (ne $hash (get $liveLabels "rabbitmq-workers/revision")) -}}
 {{- end -}}

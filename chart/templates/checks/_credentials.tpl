@@ -178,7 +178,7 @@ new or restarted broker that has another cookie.
   {{- if not $liveCookie }}
     {{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
   {{- else if and $auth.existingSecret (not $secret) }}
-    {{- if not (include "rabbitmq-workers.mayCreate" (dict "root" . "kind" "Secret" "name" $auth.existingSecret)) }}
+    {{- if not (include "rabbitmq-workers.isInExtraObjects" (dict "root" . "name" $auth.existingSecret)) }}
       - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a
         broker would stop. Correct the name, or first create that Secret with the cookie in
         {{ $live.name }}

@@ -3,7 +3,7 @@ Reports each Secret, ConfigMap or key for which a broker's new pod would wait, a
 stopped the old pod. While no broker is ready, as in a first install, the object may come later.
 */}}
 {{- define "rabbitmq-workers.checks.brokerReferences" -}}
-  {{- if .facts.liveBrokers.isReady }}
+  {{- if and .facts.liveBrokers.isReady .facts.restartsBrokers }}
     {{- $broker := .Values.broker }}
 
     {{- /* checks.existingSecret reports the keys of these two Secrets, and checks.cookie has better advice. */}}
@@ -52,8 +52,13 @@ Usage: dict "root" $ "path" PATH "kind" KIND "reference" MAP ["canBeOptional" tr
 */}}
 {{- define "rabbitmq-workers.checks.reference" -}}
   {{- $name := or .reference.secretName .reference.name "" | toString }}
-  {{- $object := and $name (lookup "v1" .kind .root.Release.Namespace $name) | default dict }}
-  {{- $present := keys ($object.data | default dict) ($object.binaryData | default dict) }}
+  {{- $wanted := dict "root" .root "kind" .kind "name" $name }}
+  {{- $object := dict }}
+  {{- if $name }}
+    {{- $own := include "rabbitmq-workers.ownObject" $wanted | fromYaml }}
+    {{- $object = or $own (lookup "v1" .kind .root.Release.Namespace $name) }}
+  {{- end }}
+  {{- $present := keys (or $object.stringData $object.data dict) ($object.binaryData | default dict) }}
 
   {{- $missingKeys := list }}
   {{- range kindIs "slice" .reference.items | ternary .reference.items (list .reference) }}
@@ -62,11 +67,12 @@ Usage: dict "root" $ "path" PATH "kind" KIND "reference" MAP ["canBeOptional" tr
     {{- end }}
   {{- end }}
 
-  {{- $isMissing := and $name (or (not $object) $missingKeys) }}
-  {{- if and $isMissing (not (include "rabbitmq-workers.mayCreate" (dict "root" .root "kind" .kind "name" $name))) }}
+  {{- $isMissing := and $name (or (not $object) $missingKeys) (ne $object.kind "Certificate") }}
+  {{- if and $isMissing (not (include "rabbitmq-workers.isInExtraObjects" $wanted)) }}
     {{- if $object }}
       - {{ .path }} names the {{ .kind }} {{ $name }}, which has no key {{ join ", " $missingKeys }}, so
-        a broker would stop. Correct the key, or first add it to that {{ .kind }}
+        a broker would stop. Use one of its keys ({{ sortAlpha $present | join ", " }}), or first add the
+        key to that {{ .kind }}
     {{- else }}
       - {{ .path }} names the {{ .kind }} {{ $name }}, but there is no such {{ .kind }}, so a broker
         would stop. Correct the name, or first create that {{ .kind }}
@@ -78,19 +84,29 @@ Usage: dict "root" $ "path" PATH "kind" KIND "reference" MAP ["canBeOptional" tr
 {{- end -}}
 
 {{/*
-Prints "true" if this revision may create or change an object, because the chart's own objects or
-extraObjects name it. For example, an ExternalSecret names the Secret that its operator creates.
+Prints the chart's own object of this name as YAML, or nothing. For a Secret that cert-manager
+creates, that object is the Certificate.
 Usage: dict "root" $ "kind" (Secret or ConfigMap) "name" NAME
 */}}
-{{- define "rabbitmq-workers.mayCreate" -}}
-  {{- $ownTemplates := dict
+{{- define "rabbitmq-workers.ownObject" -}}
+  {{- $templates := dict
         "Secret" (list "broker/secret" "broker/users" "broker/tls-secrets" "broker/certificates" "workers/secret")
         "ConfigMap" (list "broker/configmap" "workers/configmap") -}}
-  {{- $nameField := printf `(\bn|N)ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta .name) -}}
-
-  {{- range append (get $ownTemplates .kind) "extra-objects" -}}
-    {{- if include (printf "%s/%s.yaml" $.root.Template.BasePath .) $.root | regexMatch $nameField }}true{{ end -}}
+  {{- range get $templates .kind -}}
+    {{- range include (printf "%s/%s.yaml" $.root.Template.BasePath .) $.root | splitList "\n---\n" -}}
+      {{- if eq (fromYaml . | dig "metadata" "name" "") $.name }}{{ . }}{{ end -}}
+    {{- end -}}
   {{- end -}}
+{{- end -}}
+
+{{/*
+Prints "true" if extraObjects has this name. An object there, such as an ExternalSecret, may then create
+the Secret or ConfigMap.
+Usage: dict "root" $ "name" NAME
+*/}}
+{{- define "rabbitmq-workers.isInExtraObjects" -}}
+  {{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta .name) -}}
+  {{- if include (print .root.Template.BasePath "/extra-objects.yaml") .root | regexMatch $nameField }}true{{ end -}}
 {{- end -}}
 
 {{/*

@@ -7,11 +7,7 @@ It doesn't run before a rollback, which is often the repair. It is a separate Jo
 wouldn't print the log of an init container in the guard.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
-{{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
-{{- $restartsBrokers := ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
-
-{{- if $restartsBrokers -}}
+{{- if and .Values.broker.enabled .Values.broker.preflight.enabled .facts.restartsBrokers -}}
 {{- $broker := .Values.broker -}}
 {{- $values := include "rabbitmq-workers.preflight.values" . | fromJson -}}
 {{- $scope := dict "root" . "component" "preflight" "componentValues" $values -}}
@@ -82,7 +78,6 @@ spec:
             name: {{ .facts.fullname }}-preflight
         - name: tmp
           emptyDir: {}
-{{- end }}
 {{- end }}
 
 {{/*

@@ -151,12 +151,39 @@ def test_secret_is_accepted_only_if_the_same_upgrade_creates_it(
     assert len(refusals(render, needs, options=ready)) == 1
 
 
-def test_missing_secret_that_is_named_like_a_user_is_refused(
+@pytest.mark.parametrize(
+    "name", ["shop", "ca", "rabbitmq-workers"], ids=["user", "issuer", "chart"]
+)
+def test_missing_secret_is_refused_although_our_objects_contain_its_name(
+    render: Render, ready: RenderOptions, name: str
+) -> None:
+    values = {"users": {"shop": {}}, "broker": {"tls": {"enabled": True, **CERT_MANAGER}}}
+    in_variables = {"broker": {"envFrom": [{"secretRef": {"name": name}}]}}
+    as_credentials = {"broker": {"auth": {"existingSecret": name}}}
+
+    assert len(refusals(render, merge(values, in_variables), options=ready)) == 1
+    assert len(refusals(render, merge(values, as_credentials), options=ready)) == 1
+
+
+def test_key_is_looked_for_in_the_secret_as_this_upgrade_writes_it(
     render: Render, ready: RenderOptions
 ) -> None:
-    values = {"users": {"shop": {}}, "broker": {"envFrom": [{"secretRef": {"name": "shop"}}]}}
+    def reading(key: str) -> Values:
+        variable = {"secretKeyRef": {"name": f"{BROKER}-user-agent", "key": key}}
+        return {"users": {"agent": {"tags": ["monitoring"]}}, "broker": {"env": {"A": variable}}}
 
-    assert len(refusals(render, values, options=ready)) == 1
+    assert render(reading("password"), ready).manifests
+    (refusal,) = refusals(render, reading("pasword"), options=ready)
+    assert "has no key pasword" in refusal
+    assert "management_url, password, port" in refusal
+
+
+def test_key_of_a_certificate_that_cert_manager_will_issue_is_accepted(
+    render: Render, ready: RenderOptions
+) -> None:
+    uses = uses_of_a_key("Secret", f"{BROKER}-tls", "ca.crt")
+
+    assert render({"broker": {"tls": {"enabled": True, **CERT_MANAGER}, **uses}}, ready).manifests
 
 
 def own_certificate(name: str) -> Values:
@@ -188,12 +215,17 @@ def test_missing_credentials_are_reported_once_with_the_advice_about_the_cookie(
     assert f"create that Secret with the cookie in {BROKER}" in refusal
 
 
-def test_credentials_that_were_deleted_under_a_ready_broker_are_refused(render: Render) -> None:
+def test_secret_that_was_deleted_blocks_only_an_upgrade_that_restarts_the_broker(
+    render: Render,
+) -> None:
     values = {"broker": {"auth": {"existingSecret": "deleted"}}}
     running = render(values)
+    cluster = upgrade_of(running, stateful_set(running))
 
-    (refusal,) = refusals(render, values, options=upgrade_of(running, stateful_set(running)))
+    assert render(merge(values, {"consumer": {"replicas": 2}}), cluster).manifests
 
+    restarting = merge(values, {"broker": {"podLabels": {"team": "shop"}}})
+    (refusal,) = refusals(render, restarting, options=cluster)
     assert refusal.startswith("broker.auth.existingSecret names the Secret deleted")
 
 
