@@ -134,9 +134,12 @@ Usage: SCOPE
     {{- if and $isRoot (dig "runAsNonRoot" $pod.runAsNonRoot $own) }}
       {{- $path = empty $own | ternary $paths.podSecurityContext $path }}
       - {{ $path }} leaves a container with runAsUser 0 while runAsNonRoot is true, so Kubernetes would
-        not start the pod. If that container only runs chown, remove the container: a pod's fsGroup,
-        which the brokers already have, makes its volumes writable. Otherwise set
-        {{ $path }}.runAsNonRoot to false, and use a namespace that allows root
+        not start the pod.
+      {{- if contains "Containers[" $path }}
+        If the container only runs chown, remove the container. A pod's fsGroup, which the brokers
+        already have, makes its volumes writable.
+      {{- end }}
+        If you need root, and your namespace allows root, set {{ $path }}.runAsNonRoot to false
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -62,6 +62,7 @@ def test_root_for_the_charts_own_container_is_refused_once_and_the_advice_passes
     (refusal,) = refusals(render, {section: {key: {"runAsUser": 0}, **sidecar}})
 
     assert f"set {section}.{key}.runAsNonRoot to false" in refusal
+    assert "remove" not in refusal
     assert render({section: {key: {"runAsUser": 0, "runAsNonRoot": False}, **sidecar}}).manifests
 
 
