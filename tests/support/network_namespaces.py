@@ -27,7 +27,7 @@ class NetworkNamespaces:
 
     def __init__(self, members: Sequence[str]) -> None:
         install_missing("ip")
-        self._members = list(members)
+        self.members = list(members)
         self._hub = f"faults-{os.getpid()}"
         self.hub = NETNS_FOLDER / self._hub
         """The file of the workers' namespace."""
@@ -52,7 +52,7 @@ class NetworkNamespaces:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        for name in (*map(self._name, self._members), self._hub):
+        for name in (*map(self._name, self.members), self._hub):
             _ip("netns", "delete", name)
 
     def namespace(self, member: str) -> Path:
@@ -61,11 +61,11 @@ class NetworkNamespaces:
 
     def address(self, member: str, network: str) -> str:
         """Return a member's address."""
-        return f"{NETWORKS[network]}.{FIRST + self._members.index(member)}"
+        return f"{NETWORKS[network]}.{FIRST + self.members.index(member)}"
 
     def add_ipv6_address(self, member: str) -> str:
         """Give a member an IPv6 address in the network `cluster`, and return it."""
-        address = f"fd00:78::{FIRST + self._members.index(member)}"
+        address = f"fd00:78::{FIRST + self.members.index(member)}"
         _ip("-n", self._name(member), "address", "add", f"{address}/64", "dev", "cluster", "nodad")
         return address
 

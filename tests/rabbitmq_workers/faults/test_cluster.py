@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.rabbitmq_workers.faults.broker_cluster import BrokerCluster, running
 from tests.rabbitmq_workers.faults.conftest import DELIVERY_LIMIT, WAIT
 from tests.rabbitmq_workers.faults.flow import Flow
+from tests.support.broker_cluster import BrokerCluster, running
 from tests.support.harness import WorkerHarness
 
 pytestmark = [pytest.mark.needs("broker", "namespaces"), pytest.mark.slow]

@@ -14,7 +14,7 @@ from time import monotonic, sleep
 
 from admin.brokers.cluster import Node, read_nodes
 from admin.brokers.lease import Lease, stop_holder
-from admin.brokers.pods import existing_hosts, host_of, is_joining, ordinal
+from admin.brokers.pods import ORDINAL, existing_hosts, host_of, is_joining, ordinal
 from admin.brokers.replicas import Placement, Replicas, missing_replicas, read_placements
 from admin.brokers.tools import run_tool
 from admin.common.errors import AdminError, ApiError, LoginError, ToolError, UnreachableError
@@ -101,7 +101,18 @@ def _await_stable_members(settings: Settings, leaving_hosts: Sequence[str]) -> l
                 raise UnreachableError(f"{host} is still joining")
             sleep(POLL_INTERVAL)
 
-    with closing(log_in(settings, settings.logins())) as api:
+    try:
+        return _read_members(settings)
+    except UnreachableError:
+        if not leaving_hosts:
+            raise
+        # A broker that an interrupted run has stopped stays in the Service until its probe fails.
+        # So ask the first broker, which never leaves, and which answers even without a majority.
+        return _read_members(settings, ORDINAL.sub("0", leaving_hosts[0], count=1))
+
+
+def _read_members(settings: Settings, host: str = "") -> list[str]:
+    with closing(log_in(settings, settings.logins(), host)) as api:
         stop_holder(api)
         return [node.name for node in read_nodes(api)]
 

@@ -1,9 +1,9 @@
-"""A cluster of three brokers, each in a network namespace of its own."""
+"""A cluster of brokers, each in a network namespace of its own."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from functools import cached_property
@@ -75,12 +75,12 @@ class Member(Broker):
     def _configuration(self) -> str:
         nodes = [
             f"cluster_formation.classic_config.nodes.{number} = {self._node_name(name)}\n"
-            for number, name in enumerate(NAMES, 1)
+            for number, name in enumerate(self._namespaces.members, 1)
         ]
         return f"""\
 loopback_users.guest = false
 cluster_formation.peer_discovery_backend = classic_config
-cluster_formation.target_cluster_size_hint = {len(NAMES)}
+cluster_formation.target_cluster_size_hint = {len(nodes)}
 {"".join(nodes)}"""
 
 
@@ -135,9 +135,9 @@ class BrokerCluster:
 
 
 @contextmanager
-def running() -> Iterator[BrokerCluster]:
-    """Run a cluster of three brokers during the block."""
+def running(names: Sequence[str] = NAMES, kind: type[Member] = Member) -> Iterator[BrokerCluster]:
+    """Run a cluster with a broker for each name during the block."""
     with ExitStack() as stack:
-        namespaces = stack.enter_context(NetworkNamespaces(NAMES))
-        members = [stack.enter_context(Member(name, namespaces)) for name in NAMES]
+        namespaces = stack.enter_context(NetworkNamespaces(names))
+        members = [stack.enter_context(kind(name, namespaces)) for name in names]
         yield BrokerCluster(namespaces, members)
