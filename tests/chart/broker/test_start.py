@@ -119,6 +119,14 @@ def test_broker_with_busybox_starts_and_its_peers_can_ask_it(
         output = subprocess.check_output(["bash", "-c", program], env=node.environment, text=True)
         assert output.split() == ["running", name]
 
+        # If RabbitMQ changed a function that this check calls, no cluster test would be sure to
+        # fail, because an empty broker gives the check up after two minutes.
+        with broker.connection("admin", broker.password("administrator")) as connection:
+            stream = {"x-queue-type": "stream"}
+            connection.channel().queue_declare("events", durable=True, arguments=stream)
+        program = f"settings={node.settings}; source $settings/join.sh; streams_have_writers 0"
+        subprocess.run(["bash", "-c", program], env=node.environment, check=True)
+
 
 def seed_of(
     script: Path,
