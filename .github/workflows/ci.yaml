@@ -99,6 +99,23 @@ jobs:
           kubectl exec "$consumer" -- touch /tmp/repaired
           kubectl exec "$consumer" -- workers dead redrive orders
           wait_for "booked a cup" kubectl logs "$consumer"
+      # join.sh relies on RabbitMQ's internals and on the image's programs, and a single broker never joins.
+      - name: Grow to three brokers, and replace the first broker's pod and volume
+        run: |
+          export PATH="$PWD/build/devcluster:$PATH"
+          broker=defaults-rabbitmq-workers-broker-0
+          reconciler=deploy/defaults-rabbitmq-workers-reconciler
+
+          helm upgrade defaults ./chart --reuse-values --set broker.replicas=3 --wait --timeout 10m
+
+          # Wait for the old volume to go. A wait for the pod can hang, because the new pod has the same name.
+          volume=$(kubectl get "pvc/data-$broker" --output=jsonpath='{.spec.volumeName}')
+          kubectl delete "pvc/data-$broker" "pod/$broker" --wait=false
+          kubectl wait --for=delete "pv/$volume" --timeout=5m
+
+          kubectl exec "$reconciler" --container=reconciler -- python3 -m admin doctor --timeout=600
+          kubectl logs "$broker" | grep "this broker is empty, and joins"
+          helm test defaults
       - if: failure()
         run: |
           build/devcluster/kubectl describe pods
