@@ -26,6 +26,7 @@ REMOVED = (
     "GIT_COMMITTER_*",
     "GIT_CONFIG*",
     "GITHUB_*",
+    "ONLY",
     "SOURCE_DATE_EPOCH",
     "TF_BUILD",
     "TTY_*",
