@@ -210,8 +210,9 @@ def test_lost_majority_is_recovered_from_the_last_broker(on_call: OnCall, surviv
 
 def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None:
     on_call.install(1, f"{FLOWING},broker.resources.limits.memory=1Gi")
-    storage = on_call.kubectl("get", "storageclass", "--output=name").strip()
-    on_call.kubectl("patch", storage, "--patch=allowVolumeExpansion: true")
+    claim = f"pvc/data-{BROKER}-0"
+    storage = on_call.kubectl("get", claim, "--output=jsonpath={.spec.storageClassName}")
+    on_call.kubectl("patch", "storageclass", storage, "--patch=allowVolumeExpansion: true")
     node = on_call.kubectl("get", "pod", f"{BROKER}-0", "--output=jsonpath={.spec.nodeName}")
     assert isinstance(on_call.cluster, NodeCluster)
     in_node = inside(on_call.cluster.layout.node(int(node.removeprefix("node"))))
