@@ -144,7 +144,8 @@ def install(cluster: Cluster, name: str, objects: Sequence[Object]) -> None:
             text = yaml.dump(each, Dumper=yaml.CSafeDumper, sort_keys=False)
             assert "{{" not in text, "Helm would take it for an expression"
             (chart / "templates" / f"{number}.yaml").write_text(text)
-        helm(HELM4, cluster, name, "install", name, chart, "--wait")
+        # An earlier test on this cluster may have installed the same add-on.
+        helm(HELM4, cluster, name, "upgrade", "--install", name, chart, "--wait")
 
 
 def _with_image(each: Object, reference: str) -> Object:
