@@ -5,7 +5,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import Match, SequenceMatcher, unified_diff
 from itertools import pairwise, takewhile
-from os.path import commonprefix
 
 import yaml
 
@@ -73,7 +72,7 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     """Cut a line to where it first differs from the most similar of the sorted `others`."""
     index = bisect(others, line.text)
     neighbors = others[max(index - 1, 0) : index + 1]  # One of these has the longest common prefix.
-    change = max((len(commonprefix([line.text, other])) for other in neighbors), default=0)
+    change = max((_common_prefix_length(line.text, other) for other in neighbors), default=0)
 
     start = max(change - _EXCERPT_LENGTH // 2, 0)
     end = start + _EXCERPT_LENGTH
@@ -84,6 +83,14 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     more = ", with more changes further on" if neighbors and not is_rest_same else ""
     size = f"(cut from {len(line.text):,} characters{more})"
     return Line(line.mark, f"{before}{line.text[start:end]}{after} {size}")
+
+
+def _common_prefix_length(first: str, second: str) -> int:
+    """Count the equal characters at the start. Python 3.15 deprecates `os.path.commonprefix`."""
+    for index, (one, other) in enumerate(zip(first, second, strict=False)):
+        if one != other:
+            return index
+    return min(len(first), len(second))
 
 
 def common_path(paths: Sequence[FieldPath]) -> FieldPath:
