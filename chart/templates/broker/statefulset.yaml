@@ -56,9 +56,10 @@ spec:
                 "path" (printf "%s/api/health/checks/ready-to-serve-clients" $management.path)
                 "port" $management.port
                 "scheme" (upper $management.scheme)) }}
+          {{- /* A broker has a liveness probe only if the values ask for one. */}}
           {{- $listens := and .livenessProbe (dict "tcpSocket" (dict "port" $.facts.listener.scheme)) }}
-          {{- $handlers := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
-          {{- with include "rabbitmq-workers.probes" (dict "componentValues" . "defaults" $handlers) }}
+          {{- $defaults := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
+          {{- with include "rabbitmq-workers.probes" (dict "componentValues" . "defaults" $defaults) }}
           {{- . | nindent 10 }}
           {{- end }}
           lifecycle:
