@@ -18,11 +18,15 @@ CUSTOM_IMAGE = {
     "users": {"app": {"password": "secret"}},
     "consumer": {"framework": "none", "user": "app", "image": {"repository": "shop", "tag": "1"}},
 }
-# These fields of the pod and its container take nothing from a program.
-HARMLESS = {
-    *("serviceAccountName", "terminationGracePeriodSeconds", "initContainers", "volumes"),
-    *("name", "image", "imagePullPolicy", "envFrom", "volumeMounts", "requests"),
+# These fields take nothing from a program.
+HARMLESS_IN_POD = {
+    "serviceAccountName",
+    "terminationGracePeriodSeconds",
+    "initContainers",
+    "volumes",
 }
+HARMLESS_IN_CONTAINER = {"name", "image", "imagePullPolicy", "envFrom", "volumeMounts", "requests"}
+HARMLESS = HARMLESS_IN_POD | HARMLESS_IN_CONTAINER
 NESTED = ("securityContext", "resources")
 # Kubernetes would add variables that RabbitMQ and our library mistake for settings.
 WITHOUT_A_VALUE = {"enableServiceLinks"}

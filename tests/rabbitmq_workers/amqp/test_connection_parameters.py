@@ -69,7 +69,7 @@ def test_pika_tries_the_next_host_if_the_first_is_down(
     assert connects()
 
 
-def test_heartbeat_is_left_to_the_broker_whatever_the_workers_is(
+def test_heartbeat_is_left_to_the_broker_although_mq_heartbeat_is_set(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", "amqp://user:password@one,two")
