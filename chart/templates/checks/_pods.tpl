@@ -136,8 +136,8 @@ Usage: SCOPE
       - {{ $path }} leaves a container with runAsUser 0 while runAsNonRoot is true, so Kubernetes would
         not start the pod.
       {{- if contains "Containers[" $path }}
-        If the container only runs chown, remove the container. A pod's fsGroup, which the brokers
-        already have, makes its volumes writable.
+        If the container only runs chown, remove the container. To make its volumes writable, a pod
+        needs podSecurityContext.fsGroup instead. Only the brokers have one by default.
       {{- end }}
         If you need root, and your namespace allows root, set {{ $path }}.runAsNonRoot to false
     {{- end }}

@@ -47,7 +47,7 @@ def test_added_root_container_is_refused_once_and_the_advice_passes(
 
     path = f"{section}.{key}[1].securityContext"
     assert refusal.startswith(path)
-    assert "fsGroup" in refusal
+    assert "podSecurityContext.fsGroup" in refusal
     assert f"set {path}.runAsNonRoot to false" in refusal
     assert render({section: {key: containers(runAsUser=0, runAsNonRoot=False)}}).manifests
 
