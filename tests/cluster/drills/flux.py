@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -45,6 +46,13 @@ def rows():
 """
 # Flux's timeout applies to each hook, and again to the rollout.
 RECONCILE_SECONDS = 900
+# Flux has two messages for its timeout, and the guide explains both. The second comes if Flux polls
+# just before the deadline: see WaitForSetWithContext in github.com/fluxcd/pkg/ssa.
+CONSUMER_TIMEOUT = re.compile(
+    r"timeout waiting for.*demo-rabbitmq-workers-consumer"
+    r"|client rate limiter Wait returned an error.*context deadline"
+)
+UNREADY_CONSUMER = re.compile(r"demo-rabbitmq-workers-consumer-\S+ +0/1")
 
 
 @pytest.fixture
@@ -95,15 +103,15 @@ def test_long_import_runs_once_through_failed_upgrades_that_the_guide_explains(
 ) -> None:
     client = ReleaseClient(user.target)
     commands = section(read_page(PAGE), "Find out why an upgrade failed")
-    status, worker_logs, hook_logs, events = shell_lines(commands)
+    status, pods, worker_logs, hook_logs, events = shell_lines(commands)
 
     with auditing_on_nodes(user.target) as ledger:
         assert deploy(client) == "InstallSucceeded"
         [importer] = user.watch.pods(PRODUCERS)
 
         assert deploy(client, "consumer.handler=shop:missing_handler") == "UpgradeFailed"
-        assert "timeout waiting for" in user.run(status)
-        assert "demo-rabbitmq-workers-consumer" in user.run(status)
+        assert CONSUMER_TIMEOUT.search(user.run(status))
+        assert UNREADY_CONSUMER.search(user.run(pods))
         assert "missing_handler" in user.run(worker_logs)
         with loses_nothing(user.target):
             client.delete_pods(f"--selector={CONSUMERS}")
