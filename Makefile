@@ -186,7 +186,7 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
 
-drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (2 to 3 hours); select with ONLY=name
+drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (about 4 hours); select with ONLY=name
 	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/drills/*.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:
