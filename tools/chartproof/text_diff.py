@@ -5,10 +5,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import Match, SequenceMatcher, unified_diff
 from itertools import pairwise, takewhile
+from typing import TypeVar
 
 import yaml
 
 from chartproof.paths import FieldPath, Item, format_path
+
+T = TypeVar("T")
 
 CONTEXT_LINES = 3
 PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "
@@ -45,7 +48,7 @@ def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
         if not (old_lines[removed] or new_lines[added]):
             continue
 
-        path = common_path(old_paths[removed] + new_paths[added])
+        path = _common_prefix(old_paths[removed] + new_paths[added])
         parts = (
             (PATH, [format_path(path)]),
             (CONTEXT, old_lines[before.a : removed.start][-CONTEXT_LINES:]),
@@ -72,7 +75,7 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     """Cut a line to where it first differs from the most similar of the sorted `others`."""
     index = bisect(others, line.text)
     neighbors = others[max(index - 1, 0) : index + 1]  # One of these has the longest common prefix.
-    change = max((_common_prefix_length(line.text, other) for other in neighbors), default=0)
+    change = max((len(_common_prefix([line.text, other])) for other in neighbors), default=0)
 
     start = max(change - _EXCERPT_LENGTH // 2, 0)
     end = start + _EXCERPT_LENGTH
@@ -85,19 +88,11 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     return Line(line.mark, f"{before}{line.text[start:end]}{after} {size}")
 
 
-def _common_prefix_length(first: str, second: str) -> int:
-    """Count the equal characters at the start. Python 3.15 deprecates `os.path.commonprefix`."""
-    for index, (one, other) in enumerate(zip(first, second, strict=False)):
-        if one != other:
-            return index
-    return min(len(first), len(second))
-
-
-def common_path(paths: Sequence[FieldPath]) -> FieldPath:
-    """Return the longest common prefix of `paths`."""
-    levels = zip(*paths, strict=False)
-    shared = takewhile(lambda keys: len(set(keys)) == 1, levels)
-    return tuple(keys[0] for keys in shared)
+def _common_prefix(sequences: Sequence[Sequence[T]]) -> tuple[T, ...]:
+    """Return the items with which all `sequences` begin, such as keys of paths or characters."""
+    columns = zip(*sequences, strict=False)
+    shared = takewhile(lambda items: len(set(items)) == 1, columns)
+    return tuple(items[0] for items in shared)
 
 
 def paths_of_lines(text: str) -> list[FieldPath]:
