@@ -112,7 +112,7 @@ def test_optional_reference_to_a_missing_object_is_accepted(
 
 @each_kind
 @pytest.mark.parametrize("name", ["later", "team"], ids=["new object", "new key"])
-def test_name_in_extra_objects_is_accepted(
+def test_missing_object_or_key_is_accepted_if_extra_objects_has_the_objects_name(
     render: Render, ready: RenderOptions, kind: str, name: str
 ) -> None:
     extra = {"apiVersion": "v1", "kind": kind, "metadata": {"name": name}}
@@ -244,7 +244,9 @@ def test_missing_object_is_accepted_while_no_broker_is_ready(render: Render) -> 
     assert render(TYPO, upgrade_of(failed, unready_pod)).manifests
 
 
-def test_upgrade_that_removes_the_typo_from_a_stuck_rollout_is_accepted(render: Render) -> None:
+def test_upgrade_of_a_stuck_rollout_is_accepted_if_it_no_longer_needs_the_missing_secret(
+    render: Render,
+) -> None:
     three = {"broker": {"replicas": 3}}
     stuck = render(merge(TYPO, three))
 

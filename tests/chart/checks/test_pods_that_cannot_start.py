@@ -54,7 +54,7 @@ def test_added_root_container_is_refused_once_and_the_advice_passes(
 
 @each_section
 @pytest.mark.parametrize("key", ["podSecurityContext", "securityContext"])
-def test_root_for_the_charts_own_container_is_refused_once_and_the_advice_passes(
+def test_main_container_that_runs_as_root_is_refused_once_and_the_advice_passes(
     render: Render, section: str, key: str
 ) -> None:
     sidecar = {"extraContainers": [{"name": "agent"}]}
@@ -67,7 +67,9 @@ def test_root_for_the_charts_own_container_is_refused_once_and_the_advice_passes
 
 
 @each_section
-def test_container_that_forbids_the_pods_root_user_is_refused(render: Render, section: str) -> None:
+def test_container_with_run_as_non_root_is_refused_if_its_pod_runs_as_root(
+    render: Render, section: str
+) -> None:
     values = {
         "podSecurityContext": {"runAsUser": 0, "runAsNonRoot": False},
         "extraContainers": containers(runAsNonRoot=True),
