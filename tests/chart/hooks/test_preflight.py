@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -85,7 +86,12 @@ def test_every_mistake_in_plugins_and_settings_is_listed(
         "auth_ldap.dn_lookup_bind.pasword = $(PASSWORD)",
         "log.console.level\t= $(LEVEL)",
     ]
-    code, output = preflight(has_busybox, extraConfig="\n".join(lines), plugins=["rabbitmq_shovle"])
+    code, output = preflight(
+        has_busybox,
+        extraConfig="\n".join(lines),
+        env={"PASSWORD": "secret", "LEVEL": "info"},
+        plugins=["rabbitmq_shovle"],
+    )
 
     assert code == 1
     assert "- broker.plugins: the image lacks rabbitmq_shovle\n" in output
@@ -116,6 +122,75 @@ def test_unreadable_configuration_is_refused(
 
 
 @pytest.mark.needs("namespaces", "debian")
+@pytest.mark.parametrize("has_busybox", [False, True])
+def test_value_out_of_range_is_refused_even_beside_a_variable(
+    preflight: Preflight, has_busybox: bool
+) -> None:
+    lines = ["consumer_timeout = 0 # was $(TIMEOUT)", "log.console.level = $(LEVEL)"]
+
+    code, output = preflight(has_busybox, extraConfig="\n".join(lines), env={"LEVEL": "info"})
+
+    assert code == 1, output
+    assert "- broker.extraConfig: consumer_timeout: 0 is below the minimum" in output
+    assert "log.console.level" not in output
+
+
+@pytest.mark.needs("namespaces", "debian")
+@pytest.mark.parametrize("has_busybox", [False, True])
+def test_any_error_in_settings_without_a_variable_or_file_is_refused_in_rabbitmqs_words(
+    preflight: Preflight, has_busybox: bool
+) -> None:
+    lines = [
+        "classic_queue.default_version = 1",
+        "# ssl_options.cacertfile = /mounted/$(CA)",
+        "mqtt.vhost = / # not a file",
+        "auth_http.user_path = https://auth/user?next=/home",
+    ]
+
+    code, output = preflight(
+        has_busybox,
+        extraConfig="\n".join(lines),
+        plugins=["rabbitmq_mqtt", "rabbitmq_auth_backend_http"],
+        tls={"enabled": True},
+    )
+
+    assert code == 1, output
+    assert re.search("^- broker.extraConfig: .*Classic queues v1 are no longer", output, re.M)
+
+
+@pytest.mark.needs("namespaces", "debian")
+def test_corrected_values_of_refused_settings_pass(preflight: Preflight) -> None:
+    lines = ["consumer_timeout = 3600000", "classic_queue.default_version = 2"]
+
+    code, output = preflight(extraConfig="\n".join(lines))
+
+    assert (code, "RabbitMQ accepts the settings" in output) == (0, True), output
+
+
+@pytest.mark.needs("namespaces", "debian")
+@pytest.mark.parametrize(
+    ("line", "has_busybox"),
+    [
+        ("auth_oauth2.issuer = $(ISSUER)", False),
+        ("auth_oauth2.signing_keys.main = '/mounted/key.pem'", True),
+        ("auth_ldap.dn_lookup_bind.user_dn = cn=a\ninclude /mounted/password.conf", False),
+    ],
+    ids=["variable", "file", "include"],
+)
+def test_error_that_a_variable_or_file_may_explain_passes_as_not_checked(
+    preflight: Preflight, line: str, has_busybox: bool
+) -> None:
+    code, output = preflight(
+        has_busybox,
+        extraConfig=line,
+        env={"ISSUER": "https://login.example.com"},
+        plugins=["rabbitmq_auth_backend_oauth2", "rabbitmq_auth_backend_ldap"],
+    )
+
+    assert (code, "the settings were not checked" in output) == (0, True), output
+
+
+@pytest.mark.needs("namespaces", "debian")
 def test_valid_configuration_passes_and_starts_no_shovel(
     preflight: Preflight, broker: Broker
 ) -> None:
@@ -138,6 +213,7 @@ def test_valid_configuration_passes_and_starts_no_shovel(
         tls={"enabled": True},
         plugins=["rabbitmq_shovel", "rabbitmq_auth_backend_ldap"],
         extraConfig="\n".join(lines),
+        env={"HEARTBEAT": "20"},
         advancedConfig=f"[{{rabbitmq_shovel, [{{shovels, [{{s, [{source}, {destination}]}}]}}]}}].",
     )
 

@@ -2,7 +2,8 @@
 # Lets RabbitMQ read its new configuration before any broker restarts with it.
 #
 # A full boot would start static shovels, which would empty live queues, so this runs only the first
-# phase of the boot. That phase is no public API, so only known errors refuse an upgrade.
+# phase of the boot. An error refuses the upgrade, unless something that only a broker's pod has
+# may explain the error.
 settings=$(dirname "$0")
 cd "$(mktemp -d)" || exit
 export HOME=$PWD
@@ -51,17 +52,26 @@ parse_settings() {
 # files, which prove nothing.
 find_setting_errors() {
   local variables
-  variables=$(sed -nE 's/^[[:blank:]]*([^#[:blank:]=]+)[[:blank:]]*=.*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')
+  variables=$(sed -nE 's/^[[:blank:]]*([^#[:blank:]=]+)[[:blank:]]*=[^#]*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')
   sed -nE 's/^[^[]*\[error\] <[0-9.]+> //p' | awk -v variables=" $variables" -v mounts="$MAY_MOUNT_PLUGINS" '
     function report(key, text) { if (!index(variables, " " key " ")) print "- broker.extraConfig: " text }
     /^You.ve tried to set / && !mounts { print "- broker.extraConfig: " $0; hints = 1; next }
     hints && /^  (Did you mean|  [a-z])/ { print; next }
     { hints = 0 }
     /^  - Error transforming datatype for: / { key = $NF; next }
-    /^  - .*(cannot be converted|is not a valid enum)/ && key { report(key, key ":" substr($0, 4)); key = "" }
+    /^  - / && key { report(key, key ":" substr($0, 4)); key = "" }
     /^  - [^ ]+ invalid, / && !/not exist/ { report($2, substr($0, 5)) }
     /^  - Syntax error in .*90-user/ { sub(/.* after /, ""); report("syntax", "syntax error after " $0) }
     /^Failed to load advanced configuration/ { print "- broker.advancedConfig: expected one Erlang term and a period" }'
+}
+
+# Some errors name no setting, so a variable, a file or a mounted plugin may be their cause. If the
+# user has none of these, this prints every error in the output of parse_settings.
+find_other_errors() {
+  local variable='[^#]*\$\(' path="'?/[^[:blank:]#']"
+  [[ $MAY_MOUNT_PLUGINS ]] && return
+  grep -qE "^[^#=]*=[[:blank:]]*($variable|$path)|^[[:blank:]]*include " "$settings/90-user.conf" && return
+  sed -nE 's/^[^[]*\[error\] <[0-9.]+>   - /- broker.extraConfig: /p' | grep -v 'not exist'
 }
 
 # BusyBox's tr, in the -alpine images, has no [:print:].
@@ -76,6 +86,7 @@ errors=$(
   find_setting_errors <output
   sed -n 's/^wrong shape$/- broker.advancedConfig: expected [{application, [{setting, value}]}]./p' output
 )
+[[ $errors ]] || errors=$(find_other_errors <output)
 
 if [[ $errors ]]; then
   echo "preflight: upgrade refused; the brokers are unchanged"
