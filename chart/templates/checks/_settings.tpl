@@ -79,6 +79,19 @@ default_vhost:
         `secretKeyRef` with the Secret's `name` and `key`
     {{- end }}
 
+    {{- /* The preflight's pod has no variables, so check here. A lower-case name refers to another setting. */}}
+    {{- if and $.Values.broker.preflight.enabled (not $.Values.broker.envFrom) }}
+      {{- $chartEnv := include "rabbitmq-workers.broker.env" $ | fromYaml }}
+      {{- $defined := concat (keys $chartEnv $.Values.broker.env) (list "ANY_ADDRESS" "HOME" "HOSTNAME" "SEED_NODE") }}
+      {{- range regexFindAll `\$\([A-Z_][A-Z0-9_]*\)` (regexReplaceAll `#.*` . "") -1 }}
+        {{- if not (has (trimAll "$()" .) $defined) }}
+          - broker.extraConfig has {{ . }}, but broker.env has no such variable, so a broker couldn't
+            start. Correct the name, or set broker.env.{{ trimAll "$()" . }}. If your image or a webhook
+            supplies the variable, set broker.preflight.enabled to false
+        {{- end }}
+      {{- end }}
+    {{- end }}
+
     {{- /* The chart sets auth_mechanisms.1 to PLAIN, and the same key would override it. */}}
     {{- $replacesPlain := regexMatch `(?m)^\s*auth_mechanisms\.1\s*=` . }}
     {{- $listsPlain := regexMatch `(?m)^\s*auth_mechanisms\.\w+\s*=\s*PLAIN\b` . }}
