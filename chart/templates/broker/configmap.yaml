@@ -138,14 +138,11 @@ data:
     {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
 
-  {{- with .Values.broker.extraConfig }}
+  {{- /* Always render both files. Otherwise, Helm 3 keeps the bad file of a failed upgrade in the next upgrade. */}}
   90-user.conf: |2
-    {{- . | trimSuffix "\n" | nindent 4 }}
-  {{- end }}
-  {{- with .Values.broker.advancedConfig }}
+    {{- .Values.broker.extraConfig | trimSuffix "\n" | nindent 4 }}
   advanced.config: |2
-    {{- . | trimSuffix "\n" | nindent 4 }}
-  {{- end }}
+    {{- .Values.broker.advancedConfig | default "[]." | trimSuffix "\n" | nindent 4 }}
 
   {{- /*
   These keys record this revision's settings. `.facts.brokerFiles` leaves them out, so that changing

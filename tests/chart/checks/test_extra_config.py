@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from chartproof import merge
+from chartproof import Release, merge
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
@@ -66,3 +66,10 @@ def test_comment_other_setting_or_variable_that_the_pod_has_is_accepted(
     render: Render, line: str
 ) -> None:
     assert render({"broker": {"extraConfig": line}}).manifests
+
+
+@pytest.mark.parametrize(("file", "empty"), [("90-user.conf", ""), ("advanced.config", "[].")])
+def test_config_file_without_a_value_is_rendered_empty_so_that_helm_3_overwrites_a_bad_one(
+    release: Release, file: str, empty: str
+) -> None:
+    assert release.get("ConfigMap", "broker").body["data"][file].strip() == empty

@@ -65,6 +65,9 @@ data:
     disk_free_limit.absolute = 644245094
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
     quorum_queue.wal_max_size_bytes = 134217728
+  90-user.conf: ''
+  advanced.config: |
+    [].
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: '<masked>'
