@@ -103,8 +103,8 @@ class ConsumerOptions(HandlerOptions, total=False):
 
     single_active_consumer: Annotated[bool, Field(default=False)]
     """If true, handle one message or batch at a time and in order, across all pods. MQ_CONCURRENCY
-    and MQ_PREFETCH are then ignored. If you raise the queue's own concurrency or prefetch, messages
-    may be handled out of order."""
+    and MQ_PREFETCH are then ignored, and the queue's own prefetch can't exceed concurrency x batch.
+    If you raise the queue's own concurrency, messages may be handled out of order."""
 
 
 class QueueOptions(ConsumerOptions, total=False):
@@ -171,6 +171,13 @@ def check_conflicts(queue: str, options: QueueOptions) -> None:
         raise ConfigError(
             f"The queue {queue!r} has batch={batch}, but a batch can never fill with"
             f" prefetch={prefetch}. Lower batch to {prefetch}, or raise prefetch to {batch}."
+        )
+
+    if options["single_active_consumer"] and prefetch > batch * options["concurrency"]:
+        raise ConfigError(
+            f"The queue {queue!r} has a single active consumer to keep its messages in order, but"
+            f" with prefetch={prefetch}, later messages would overtake a message that fails. Remove"
+            " prefetch from the handler's decorator, and from the queue in your chart's values."
         )
 
     if options["pool"] == "processes" and not hasattr(os, "fork"):

@@ -13,6 +13,8 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.cli.run import resolve_consumers
 from rabbitmq_workers.settings import ConsumerSettings, load_settings, variable
 
+ORDERED: dict[str, Any] = {"single_active_consumer": True}
+
 
 def plain(_message: Message) -> None: ...
 async def awaited(_message: Message) -> None: ...
@@ -95,6 +97,41 @@ def test_more_specific_option_wins(
     spec = resolved(plain, decorator, **given)
 
     assert (spec.options["concurrency"], spec.handlers[0].options["retries"]) == expected
+
+
+@pytest.mark.parametrize(
+    ("handler", "decorator", "given"),
+    [
+        (plain, ORDERED | {"prefetch": 10}, {}),
+        (awaited, ORDERED | {"prefetch": 10, "concurrency": 9}, {}),
+        (batched, ORDERED | {"prefetch": 10, "batch": 5}, {}),
+        (plain, ORDERED, {"queues": entry(MQ_PREFETCH=10)}),
+        (plain, {"prefetch": 10}, {"queues": entry(MQ_SINGLE_ACTIVE_CONSUMER=True)}),
+        (plain, {"prefetch": 10}, ORDERED | {"concurrency": 10}),
+    ],
+)
+def test_prefetch_that_would_reorder_a_single_active_queue_is_refused(
+    handler: Any, decorator: dict[str, Any], given: dict[str, Any]
+) -> None:
+    with pytest.raises(ConfigError, match=r"'jobs' .* prefetch=10, .* overtake .* Remove prefetch"):
+        resolved(handler, decorator, **given)
+
+
+@pytest.mark.parametrize(
+    ("handler", "decorator", "given", "prefetch"),
+    [
+        (plain, {}, {"prefetch": 10}, 1),
+        (plain, {"prefetch": 1}, {}, 1),
+        (plain, {"concurrency": 4}, {}, 4),
+        (plain, {"concurrency": 4, "prefetch": 4}, {}, 4),
+        (batched, {}, {}, 50),
+        (batched, {"batch": 5, "concurrency": 2, "prefetch": 10}, {}, 10),
+    ],
+)
+def test_single_active_queue_that_fetches_nothing_ahead_is_accepted(
+    handler: Any, decorator: dict[str, Any], given: dict[str, Any], prefetch: int
+) -> None:
+    assert resolved(handler, ORDERED | decorator, **given).options["prefetch"] == prefetch
 
 
 def test_periodic_handlers_get_a_slot_each_and_a_consumer_timeout_that_outlasts_them() -> None:

@@ -15,7 +15,16 @@ from typing import TYPE_CHECKING
 import pytest
 
 import rabbitmq_workers
-from rabbitmq_workers import App, LifespanError, Message, Publishing, Reject, Retry, UnroutableError
+from rabbitmq_workers import (
+    App,
+    ConfigError,
+    LifespanError,
+    Message,
+    Publishing,
+    Reject,
+    Retry,
+    UnroutableError,
+)
 from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError, UnknownTypeError
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.testing.one_handler import deliver
@@ -176,6 +185,13 @@ def test_retry_keeps_its_place_only_on_a_single_active_queue(
 
     deliver(handle, ["a", "b"], single_active_consumer=is_ordered)
     assert "".join(log) == expected
+
+
+def test_prefetch_on_a_single_active_queue_is_refused_as_in_a_worker() -> None:
+    def handle(_body: str) -> None: ...
+
+    with pytest.raises(ConfigError, match="Remove prefetch"):
+        deliver(handle, ["a"], single_active_consumer=True, prefetch=10)
 
 
 def test_delayed_message_waits_until_the_test_has_advanced_by_its_delay(log: list[str]) -> None:
