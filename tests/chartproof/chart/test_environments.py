@@ -120,11 +120,37 @@ def test_lint_names_the_encrypted_environment_that_it_skips(run: Run) -> None:
         ("cases: {prod: {set: a=b}}", {"prod": {"size": 3, "a": "b"}}),
         ("environments: {files: []}", {}),
         ("environments: {exclude: values-p*}", {}),
+        ("environments: {exclude: values-p}", {"prod": {"size": 3}}),
     ],
 )
 def test_settings_replace_extend_or_remove_an_environment(settings: str, expected: object) -> None:
     write({"chartproof.yaml": settings})
     assert values_by_case() == expected
+
+
+@pytest.mark.parametrize(
+    ("files", "excluded"),
+    [
+        ("./envs/*/shop.yaml", "./envs/secret/shop.yaml"),
+        ("envs/*/shop.yaml", "./envs/s*"),
+        ("./envs/*/shop.yaml", "envs/secret/shop.yaml"),
+        ("envs/*/{chart}.yaml", "envs/secret/{chart}.yaml"),
+        ("envs/*/shop.yaml", "envs/secret"),
+        ("envs/*/shop.yaml", "./envs/secret/"),
+        ("envs/*/shop.yaml", "**/envs/secret/shop.yaml"),
+    ],
+)
+def test_excluded_file_stays_out_of_the_snapshots_however_its_path_is_written(
+    run: Run, files: str, excluded: str
+) -> None:
+    write({"envs/live/shop.yaml": "size: 22", "envs/secret/shop.yaml": "size: hunter2"})
+    write({"chartproof.yaml": f"environments: {{files: ['{files}'], exclude: ['{excluded}']}}"})
+
+    assert run("test", "--update").code == 0
+
+    snapshots = "".join(file.read_text() for file in Path("tests").rglob("*.yaml"))
+    assert "a22" in snapshots
+    assert "hunter2" not in snapshots
 
 
 def test_environment_whose_name_is_taken_is_named_after_its_file() -> None:

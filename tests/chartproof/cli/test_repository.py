@@ -65,11 +65,12 @@ def append(file: str, text: str) -> None:
 
 
 @pytest.mark.usefixtures("run")
-def test_search_skips_subcharts_and_hidden_ignored_or_excluded_folders() -> None:
+@pytest.mark.parametrize("excluded", ["examples", "./examples/"])
+def test_search_skips_subcharts_and_hidden_ignored_or_excluded_folders(excluded: str) -> None:
     for folder in ("other/alone/charts/inner", ".cache/x", "build/x", "examples/x"):
         write_chart(Path(folder), {})
     append(".gitignore", "build")
-    append("chartproof.yaml", "exclude: [examples]")
+    append("chartproof.yaml", f"exclude: [{excluded}]")
     assert selected() == ["cart", "mail", "alone"]
     assert selected("examples/x", "other", "other/alone") == ["x", "alone"]
 

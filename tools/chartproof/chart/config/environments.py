@@ -80,8 +80,11 @@ class Environments:
         return False
 
     def is_excluded(self, file: str) -> bool:
-        """Return whether `exclude` lists a file, which is given by its path from the chart."""
-        return any(fnmatchcase(file, pattern) for pattern in self.excluded)
+        """Return whether `exclude` lists a file or its folder. `file` is a path from the chart."""
+        patterns = [_expand(pattern, self.folder).rstrip("/") for pattern in self.excluded]
+        # As in .gitignore, `**/a.yaml` also matches the `a.yaml` that is in no folder.
+        patterns += [pattern.replace("**/", "") for pattern in patterns]
+        return any(fnmatchcase(f"{file}/", f"{pattern}/*") for pattern in patterns)
 
     def _names_by_file(self) -> dict[Path, str]:
         workspace = Workspace(self.folder)
@@ -106,8 +109,13 @@ class Environments:
             yield _pattern(node, workspace)
 
 
+def _expand(pattern: str, folder: Path) -> str:
+    """Return a pattern of `files` or `exclude` without `./`, and with `{chart}` filled in."""
+    return pattern.removeprefix("./").replace(_CHART, folder.resolve().name)
+
+
 def _pattern(node: Node, workspace: Workspace) -> str:
-    pattern = node.string().removeprefix("./").replace(_CHART, workspace.folder.name)
+    pattern = _expand(node.string(), workspace.folder)
     if not _PATTERN.fullmatch(pattern):
         raise node.error(
             f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"

@@ -165,7 +165,7 @@ def _search(folder: Path) -> Iterator[Path]:
     workspace = Workspace(folder)
     root = workspace.settings_folder or workspace.folder
     section = shared_sections(folder).get("exclude")
-    excluded = [pattern.strip("/") for pattern in section.strings()] if section else []
+    excluded = [path.removeprefix("./").strip("/") for path in section.strings()] if section else []
 
     def is_searched(path: Path) -> bool:
         if path.name.startswith(".") or path.is_symlink() or not path.is_dir():
