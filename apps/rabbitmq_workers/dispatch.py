@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 import difflib
+import json
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -151,6 +152,18 @@ class HandlerTable:
         found = payloads.describe_type(message)
         if self._has_keys:
             found += f" and {_describe_key(message)}"
+
+        bound = [each for each in self._specific if each.keys and each.keys.match(message)]
+        owners = {kind: each for each in bound for kind in each.types}
+        if owners and message.type and message.type not in self._by_type:
+            nearest = difflib.get_close_matches(message.type, owners, len(owners), cutoff=0)
+            return UnknownTypeError(
+                f"The message has {found}. The routing key matches, but the type doesn't: the"
+                f" handlers for that key take the type {_list(nearest)}. If one of them should take"
+                " this message, add the message's type to its decorator, as in"
+                f" type={json.dumps([*owners[nearest[0]].types, message.type])}. Otherwise, deploy"
+                " a handler for that type."
+            )
 
         return UnknownTypeError(
             f"The message has {found}, so the worker can't choose a handler. The queue's handlers"

@@ -169,6 +169,52 @@ def test_unknown_type_has_the_queues_retries_and_not_a_handlers() -> None:
     )
 
 
+def test_matching_key_with_another_type_is_refused_with_a_type_option_that_works() -> None:
+    def publish_to(mail: Mail) -> Message | None:
+        with MemoryBroker(mail.app, raise_errors=False) as broker:
+            broker.publish(DeleteAccount(1), "new", "users")
+            [result] = broker.consumed("mail").results
+        return result.dead
+
+    refusing, advised = Mail(), Mail()
+    route = {"exchange": "users", "routing_key": "new"}
+    refusing.add("welcome", Welcome, **route)
+    advised.add("welcome", Welcome, type=["Welcome", "DeleteAccount"], **route)
+
+    letter = publish_to(refusing)
+    publish_to(advised)
+
+    assert letter
+    error = letter.headers["x-exception-message"]
+    assert "The routing key matches, but the type doesn't" in error
+    assert 'type=["Welcome", "DeleteAccount"]' in error
+    assert (refusing.got, advised.got) == ([], [("welcome", Welcome(1))])
+
+
+@pytest.mark.parametrize(
+    ("kind", "key", "expected"),
+    [
+        ("user.remnd", "new", "the handlers for that key take the type user.remind, Welcome. "),
+        ("user.remnd", "new", 'type=["user.remind", "user.remnd"]'),
+        ("Dog", "back", "the handlers for that key take the type Cat. "),
+        ("Dog", "gone", "or the routing keys users:new, users:new, users:back, users:left. "),
+        ("Cat", "new", "publish the message with the routing key of one of them"),
+    ],
+)
+def test_error_for_a_message_without_a_handler_fits_its_type_and_key(
+    kind: str, key: str, expected: str
+) -> None:
+    mail = Mail()
+    mail.add("welcome", Welcome, exchange="users", routing_key="new")
+    mail.add("remind", Remind, exchange="users", routing_key="new")
+    mail.add("greet", Cat, exchange="users", routing_key="back")
+    mail.add("miss", Cat, exchange="users", routing_key="left")
+    message = Message(b"")
+    message.properties.type, message.exchange, message.routing_key = kind, "users", key
+
+    assert expected in str(mail.app.consumers["mail"].create_table().explain(message))
+
+
 def test_unknown_type_in_a_batch_fails_alone() -> None:
     mail = Mail(welcome=list[Welcome])
     assert len(mail.deliver(Welcome(1), DeleteAccount(2), Welcome(3))) == 1
