@@ -252,6 +252,43 @@ def test_invalid_yaml_output_is_reported_by_template_and_line() -> None:
     )
 
 
+def test_invalid_yaml_from_an_unknown_line_names_the_last_known_line_but_does_not_blame_it(
+    tmp_path: Path,
+) -> None:
+    lines = [
+        "kind: Pod",
+        "spec:",
+        "  containers:",
+        "    - name: web",
+        "      image: nginx",
+        "      resources:",
+        "        {{- toYaml .Values.resources | indent 8 }}",
+    ]
+    broken = write_chart(tmp_path, {"templates/all.yaml": "\n".join(lines)})
+
+    with pytest.raises(ManifestError) as caught:
+        render(broken, {"resources": {"limits": {"cpu": "s3cret"}}}).parse()
+
+    assert str(caught.value).splitlines() == [
+        f"{broken.path}/templates/all.yaml: its output is invalid YAML at line 6: "
+        "mapping values are not allowed in this context",
+        "Look after line 5 of the template. "
+        "To see the output, run `helm template --debug` with the same values.",
+    ]
+
+
+def test_invalid_yaml_without_any_known_line_only_says_how_to_see_the_output(
+    tmp_path: Path,
+) -> None:
+    broken = write_chart(tmp_path, {"templates/all.yaml": "{{ .Values.text }}"})
+
+    with pytest.raises(ManifestError) as caught:
+        render(broken, {"text": "a: b\nc: d: e"}).parse()
+
+    _problem, advice = str(caught.value).splitlines()
+    assert "helm template --debug" in advice
+
+
 def test_unclosed_bracket_error_says_what_was_expected(tmp_path: Path) -> None:
     broken = write_chart(tmp_path, {"templates/all.yaml": "a: {b: 1\n"})
     with pytest.raises(ManifestError, match="',' or '}'"):

@@ -82,13 +82,23 @@ class Manifest:
             return ManifestError(f"its output is not a YAML object: {problem}", places=[template])
 
         place = self._place_of_line(found.line)
+        quoted = yamlio.quote(self.chart.template_at(place.file), place.line or 0)
         # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
         return ManifestError(
             f"its output is invalid YAML at line {found.line}: {problem}",
             places=[place] if place.file == template.file else [place, template],
-            details=[yamlio.quote(self.chart.template_at(place.file), place.line or 0)],
+            details=[quoted or self._where_to_look(found.line)],
         )
+
+    def _where_to_look(self, line: int) -> str:
+        """Return advice for a line of output whose template line can't be quoted."""
+        advice = "To see the output, run `helm template --debug` with the same values."
+        for earlier in reversed(range(1, line)):
+            place = self._place_of_line(earlier)
+            if place.line and place.file == self.chart.locate(self.source):
+                return f"Look after line {place.line} of the template. {advice}"
+        return advice
 
     @cached_property
     def kind(self) -> str:
