@@ -181,7 +181,8 @@ new or restarted broker that has another cookie.
     {{- if not (include "rabbitmq-workers.isInExtraObjects" (dict "root" . "name" $auth.existingSecret)) }}
       - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a
         broker would stop. Correct the name, or first create that Secret with the cookie in
-        {{ $live.name }}
+        {{ $live.name }}. If a parent chart creates the Secret, don't create it by hand. Add it in
+        an upgrade of its own, and name it here in the next upgrade
     {{- end }}
   {{- else if not .facts.liveBrokers.havePeers }}
     {{- /* The cookie may change, because no other broker would reject it. */}}

@@ -71,14 +71,21 @@ Usage: dict "root" $ "path" PATH "kind" KIND "reference" MAP ["canBeOptional" tr
   {{- if and $isMissing (not (include "rabbitmq-workers.isInExtraObjects" $wanted)) }}
     {{- if $object }}
       - {{ .path }} names the {{ .kind }} {{ $name }}, which has no key {{ join ", " $missingKeys }}, so
-        a broker would stop. Use one of its keys ({{ sortAlpha $present | join ", " }}), or first add the
-        key to that {{ .kind }}
+        a broker would stop.
+      {{- if $present }}
+        Use one of its keys ({{ sortAlpha $present | join ", " }}), or first add the key to that {{ .kind }}
+      {{- else }}
+        That {{ .kind }} is empty, so first add what is missing
+      {{- end }}
     {{- else }}
       - {{ .path }} names the {{ .kind }} {{ $name }}, but there is no such {{ .kind }}, so a broker
         would stop. Correct the name, or first create that {{ .kind }}
     {{- end }}
     {{- if .canBeOptional -}}
       . If a parent chart or a CSI driver does that later, add `optional: true` to the reference
+    {{- else -}}
+      . If a parent chart creates the Secret, don't create it by hand. Add it in an upgrade of
+        its own, and name it here in the next upgrade
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -14,6 +14,7 @@ from tests.chart.support.rendering import Render
 Values = dict[str, Any]
 
 BROKER = "release-name-rabbitmq-workers-broker"
+PARENT_ADVICE = "don't create it by hand. Add it in an upgrade of its own"
 SETTINGS = {
     "apiVersion": "v1",
     "kind": "ConfigMap",
@@ -86,6 +87,17 @@ def test_missing_key_is_refused_once_for_each_value_that_needs_it(
 
     assert len(found) == 4
     assert all(f"the {kind} team, which has no key pasword" in refusal for refusal in found)
+
+
+def test_missing_key_of_an_empty_secret_is_refused_without_a_list_of_keys(render: Render) -> None:
+    running = render({})
+    empty = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "empty"}}
+    cluster = upgrade_of(running, stateful_set(running), empty)
+    values = {"broker": {"env": {"A": {"secretKeyRef": {"name": "empty", "key": "password"}}}}}
+
+    (refusal,) = refusals(render, values, options=cluster)
+
+    assert "no key password, so a broker would stop. That Secret is empty, so first add" in refusal
 
 
 @each_kind
@@ -192,12 +204,13 @@ def own_certificate(name: str) -> Values:
     }
 
 
-def test_missing_certificate_is_refused_without_advising_optional(
+def test_missing_certificate_is_refused_with_advice_for_a_parent_chart_but_not_optional(
     render: Render, ready: RenderOptions
 ) -> None:
     (refusal,) = refusals(render, own_certificate("typo"), options=ready)
 
     assert refusal.startswith("broker.tls.existingSecret names the Secret typo, but there is no")
+    assert PARENT_ADVICE in refusal
     assert "optional" not in refusal
 
 
@@ -213,6 +226,7 @@ def test_missing_credentials_are_reported_once_with_the_advice_about_the_cookie(
     (refusal,) = refusals(render, {"broker": {"auth": {"existingSecret": "typo"}}}, options=ready)
 
     assert f"create that Secret with the cookie in {BROKER}" in refusal
+    assert PARENT_ADVICE in refusal
 
 
 def test_secret_that_was_deleted_blocks_only_an_upgrade_that_restarts_the_broker(
