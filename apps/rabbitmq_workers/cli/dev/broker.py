@@ -133,7 +133,9 @@ def _rootless_launch(amqp: int, management: int) -> Launch:
     if clone is None or sys.platform != "linux" or not shutil.which("make"):
         raise ConfigError(
             "Can't start RabbitMQ, because neither Docker nor Podman is running. Start one of them."
-            " If you already have a RabbitMQ for development, pass its URL with --url."
+            " Or, on Linux, run `make broker` in a clone of the rabbitmq-workers repository, and"
+            f" add --url {DEFAULT_URL} to this command. If you already have a RabbitMQ for"
+            " development, pass its URL with --url."
         )
     make = ["make", "--silent", "-C", str(clone), "broker", f"PORTS={amqp} {management}"]
     return Launch(f"from {clone}", make)

@@ -8,6 +8,7 @@ import pytest
 
 from chartproof import Release
 from devcluster.host import broker as plain_broker
+from rabbitmq_workers import ConfigError
 from rabbitmq_workers.cli.dev import broker
 from rabbitmq_workers.cli.dev.broker import _rootless_launch
 
@@ -36,6 +37,17 @@ def test_devcluster_that_lacks_a_package_is_run_by_make_which_installs_it(
     command = _rootless_launch(1, 2).command
 
     assert (command[0], *command[-2:]) == ("make", "broker", "PORTS=1 2")
+
+
+def test_installed_wheel_without_docker_is_told_to_run_make_broker_and_pass_its_url(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setitem(sys.modules, "devcluster", None)  # As if it weren't installed.
+    monkeypatch.setattr(broker, "_find_clone", lambda: None)
+
+    advice = "`make broker` in a clone .* --url amqp://guest:guest@127.0.0.1:5672/ "
+    with pytest.raises(ConfigError, match=advice):
+        _rootless_launch(1, 2)
 
 
 def test_brokers_with_and_without_docker_have_the_charts_settings_for_clients(
