@@ -62,6 +62,10 @@ def number() -> int:
     return 3
 
 
+def nothing() -> None:
+    """An invalid source: it returns None, as a function does that publishes by itself."""
+
+
 def no_database() -> Iterator[str]:
     """Fail before the first message."""
     raise OSError("no database")
