@@ -94,3 +94,17 @@ def test_each_worker_mounts_the_uploads_for_its_own_group(own: Release, worker: 
     assert {"name": "uploads", "mountPath": "/uploads"} in spec["containers"][0]["volumeMounts"]
     assert spec["securityContext"]["fsGroup"] == spec["securityContext"]["runAsGroup"]
     assert not list(violations(spec))
+
+
+def test_scheduled_image_gets_the_workers_url_and_runs_in_a_restricted_namespace(
+    chart: Chart,
+) -> None:
+    release = render_recipes(chart, yaml.safe_load(FILES["nightly.yaml"]))
+    spec = release.get("CronJob", "export").body["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+
+    found = read_variables(release, spec["containers"][0])
+    producer = read_variables(release, pod(release, "producer")["containers"][0])
+
+    assert found["MQ_URL"].replace(".default.svc", "") == producer["MQ_URL"]
+    assert found["MQ_QUEUE"] == producer["MQ_QUEUE"]
+    assert not list(violations(spec))

@@ -25,8 +25,10 @@ HARMLESS_IN_POD = {
     "initContainers",
     "volumes",
 }
-HARMLESS_IN_CONTAINER = {"name", "image", "imagePullPolicy", "envFrom", "volumeMounts", "requests"}
-HARMLESS = HARMLESS_IN_POD | HARMLESS_IN_CONTAINER
+HARMLESS_IN_CONTAINER = {"name", "image", "envFrom", "volumeMounts", "requests.memory"}
+# The pod has these fields only if the values add them.
+ADDED = {"env", "sysctls"}
+HARMLESS = HARMLESS_IN_POD | HARMLESS_IN_CONTAINER | ADDED
 NESTED = ("securityContext", "resources")
 # Kubernetes would add variables that RabbitMQ and our library mistake for settings.
 WITHOUT_A_VALUE = {"enableServiceLinks"}
@@ -47,7 +49,7 @@ def read_rows() -> list[Row]:
     rows = []
     for line in lines:
         difference, _error, cure = line.strip("|").split("|")
-        fields = {code for code in inline_code(difference) if code.isalpha()}
+        fields = {code for code in inline_code(difference) if code.replace(".", "").isalpha()}
         values = [yaml.safe_load(code) for code in inline_code(cure) if ": " in code]
         rows.append(Row(fields, values))
     return rows
@@ -64,7 +66,9 @@ def pod_fields(render: Render, worker_values: dict[str, Any]) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     for name, value in [*spec.items(), *container.items()]:
         fields |= value if name in NESTED else {name: value}
-    return fields
+
+    requests = fields.pop("requests")
+    return fields | {f"requests.{name}": amount for name, amount in requests.items()}
 
 
 def test_table_names_exactly_the_restricting_fields_of_the_pod(render: Render) -> None:
@@ -82,7 +86,7 @@ def test_values_of_a_row_change_each_of_its_fields_and_no_other_restriction(
     all_changed = set()
     for values in row.values:
         fields = pod_fields(render, values)
-        changed = {name for name in default if fields.get(name) != default[name]}
+        changed = {name for name in default | fields if fields.get(name) != default.get(name)}
         assert changed, values
         all_changed |= changed
 
