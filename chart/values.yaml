@@ -11,8 +11,8 @@
 # show. To try Python code without an image, put the code in `workerDefaults.code`. To add more
 # workers, list them under `workers`. For production, set `broker.replicas` to 3.
 #
-# Wherever you name an existing Secret or PersistentVolumeClaim, you can use a Helm template, such
-# as "{{ .Release.Name }}-rabbitmq".
+# In a value whose name starts with `existing`, such as `existingSecret`, you can use a Helm
+# template, such as "{{ .Release.Name }}-rabbitmq". In `env` and `envFrom`, a template stays text.
 
 # A worker inherits `workerDefaults`, further down, and can override its keys. A map is merged with
 # the default map, and null removes a key from it. A list replaces the default list, except that

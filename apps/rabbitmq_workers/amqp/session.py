@@ -255,7 +255,8 @@ def connection_parameters() -> list[pika.ConnectionParameters]:
 
     Connect with `pika.BlockingConnection(connection_parameters())`. The parameters have the
     worker's credentials and TLS settings. Call the function again for each new connection, because
-    a password or a certificate may have changed.
+    a password or a certificate may have changed. pika 1.5 deprecates `BlockingConnection`. Its
+    successor, `pika.Connection`, takes one item of the list.
 
     The broker chooses the heartbeat timeout, as is pika's default. `MQ_HEARTBEAT` doesn't apply,
     because a `BlockingConnection` sends no heartbeats while your callback runs.
