@@ -1,5 +1,7 @@
 """YAML is parsed as Kubernetes parses it, and dumped values survive a round trip."""
 
+from math import inf
+
 import pytest
 
 from chartproof import yamlio
@@ -10,6 +12,7 @@ from chartproof import yamlio
     [
         ("{a: yes, b: 0o17, c: 0x1F, d: 1_000, e: 1e3, f: ~}", [True, 15, 31, 1000, 1000.0, None]),
         ("{a: 2024-01-01, b: 12:30, c: =, d: 'yes'}", ["2024-01-01", "12:30", "=", "yes"]),
+        ("{a: 463e788500, b: -1e309, c: 1e308, d: -.Inf}", ["463e788500", "-1e309", 1e308, -inf]),
         ("{a: <<, b: [<<], <<: {c: merged}}", ["merged", "<<", ["<<"]]),
     ],
 )

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from math import inf
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 
@@ -82,10 +83,14 @@ class _PythonLoader(yaml.SafeLoader):
 def _construct_scalar(loader: Any, node: Node) -> Any:
     """Build a value as PyYAML does, but raise a YAMLError for one such as `!!bool maybe`."""
     try:
-        return yaml.SafeLoader.yaml_constructors[node.tag](loader, node)
+        value = yaml.SafeLoader.yaml_constructors[node.tag](loader, node)
     except (AttributeError, LookupError, ValueError) as error:
         problem = f"expected a valid {node.tag.rpartition(':')[2]}"
         raise ConstructorError(problem=problem, problem_mark=node.start_mark) from error
+
+    # Go reads a number that is too large for a float as text, such as the hash 463e788500.
+    is_too_large = value in (inf, -inf) and "inf" not in node.value.lower()
+    return node.value if is_too_large else value
 
 
 for _tag in (*_PLAIN, "tag:yaml.org,2002:timestamp"):
