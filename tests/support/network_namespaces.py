@@ -78,6 +78,8 @@ class NetworkNamespaces:
             yield
         finally:
             _ip(*cable, "master", network)
+            # An ARP lookup whose last request was dropped would fail the next connection.
+            _ip("-n", self._hub, "neighbour", "flush", "dev", network)
 
     def _connect(self, member: str, network: str) -> None:
         inside, cable = self._name(member), self._cable(member, network)
