@@ -153,10 +153,9 @@ class HandlerTable:
         if self._has_keys:
             found += f" and {_describe_key(message)}"
 
-        bound = [each for each in self._specific if each.keys and each.keys.match(message)]
-        owners = {kind: each for each in bound for kind in each.types}
+        owners = {kind: each for each in _bound(self._specific, message) for kind in each.types}
         if owners and message.type and message.type not in self._by_type:
-            nearest = difflib.get_close_matches(message.type, owners, len(owners), cutoff=0)
+            nearest = _nearest_first(list(owners), message)
             return UnknownTypeError(
                 f"The message has {found}. The routing key matches, but the type doesn't: the"
                 f" handlers for that key take the type {_list(nearest)}. If one of them should take"
@@ -177,8 +176,7 @@ class HandlerTable:
             groups = [self._specific, self._catch_alls]
 
         for group in groups:
-            matching = [each for each in group if each.keys and each.keys.match(message)]
-            if matching:
+            if matching := _bound(group, message):
                 return _only(matching)
         return None
 
@@ -190,8 +188,7 @@ class HandlerTable:
     def _describe_expected(self, message: Message) -> str:
         expected = []
         if known := list(self._by_type):
-            nearest = difflib.get_close_matches(message.type or "", known, len(known), cutoff=0)
-            expected.append(f"the type {_list(nearest)}")
+            expected.append(f"the type {_list(_nearest_first(known, message))}")
         if keys := [str(each.keys) for each in self.handlers if each.keys]:
             expected.append(f"the routing keys {_list(keys)}")
         return ", or ".join(expected)
@@ -298,6 +295,16 @@ def _check_distinct(first: Handler, second: Handler) -> None:
             f"The handlers {first} and {second} would get the same messages, because both take the"
             f" type {shared[0]!r}. Give one of them its own queue, or another type=."
         )
+
+
+def _bound(handlers: list[Handler], message: Message) -> list[Handler]:
+    """Return the handlers whose exchange and routing keys match a message."""
+    return [each for each in handlers if each.keys and each.keys.match(message)]
+
+
+def _nearest_first(types: list[str], message: Message) -> list[str]:
+    """Sort types by how much they resemble a message's type, which may be mistyped."""
+    return difflib.get_close_matches(message.type or "", types, len(types), cutoff=0)
 
 
 def _only(handlers: list[Handler]) -> Handler | None:
