@@ -96,7 +96,7 @@ def test_each_worker_mounts_the_uploads_for_its_own_group(own: Release, worker: 
     assert not list(violations(spec))
 
 
-def test_scheduled_image_gets_the_workers_url_and_runs_in_a_restricted_namespace(
+def test_scheduled_image_gets_the_workers_url_and_meets_the_restricted_standard(
     chart: Chart,
 ) -> None:
     release = render_recipes(chart, yaml.safe_load(FILES["nightly.yaml"]))
