@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 import pytest
 
 from rabbitmq_workers import ConfigError, Message
-from rabbitmq_workers.cli.produce import open_source
+from rabbitmq_workers.produce.source import open_source
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
 

@@ -11,8 +11,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.cli.produce import MAX_LAG, RateLimiter, SourceReader, open_source
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.produce.rate import MAX_LAG, RateLimiter
+from rabbitmq_workers.produce.reader import SourceReader
+from rabbitmq_workers.produce.source import open_source
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings, load_connection
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
@@ -321,8 +323,8 @@ def test_feed_publishes_at_the_configured_rate(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch, source: str
 ) -> None:
     pauses: list[float] = []
-    monkeypatch.setattr("rabbitmq_workers.cli.produce.sleep", pauses.append)
-    monkeypatch.setattr("rabbitmq_workers.cli.produce.monotonic", lambda: sum(pauses))
+    monkeypatch.setattr("rabbitmq_workers.produce.reader.sleep", pauses.append)
+    monkeypatch.setattr("rabbitmq_workers.produce.reader.monotonic", lambda: sum(pauses))
     settings = ProducerSettings(queue=harness.queue, source=source, rate=32, count=65)
     status = ProducerMetrics().status
     status.connected = True

@@ -1,0 +1,1 @@
+"""Publishing the messages that a source yields."""

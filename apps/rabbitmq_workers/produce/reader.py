@@ -1,0 +1,178 @@
+"""Reads a source, and resumes it only when the broker has confirmed what it yielded."""
+
+from __future__ import annotations
+
+import logging
+import secrets
+from collections.abc import Generator
+from math import inf
+from threading import Lock
+from time import monotonic, sleep
+from typing import Any
+
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.amqp.session import TICK
+from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.headers import AUDIT_ID
+from rabbitmq_workers.message import Body, Outgoing
+from rabbitmq_workers.produce.rate import RateLimiter
+from rabbitmq_workers.produce.source import open_source
+from rabbitmq_workers.publishing import Publisher
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.shutdown import Drain
+from rabbitmq_workers.settings import ProducerSettings
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.metrics import (
+    Status,
+)
+
+
+class SourceReader:
+    """Publishes a source at MQ_RATE. The source continues once what it yielded is confirmed."""
+
+    def __init__(
+        self, settings: ProducerSettings, sender: Sender, drain: Drain, status: Status
+    ) -> None:
+        self.limiter = RateLimiter(settings.rate, monotonic())
+        self.has_failed = False
+        self.has_unsent = False
+        self._settings = settings
+        self._drain = drain
+        self._status = status
+        self._publisher = NumberingPublisher(settings, sender)
+        self._source = open_source(settings.source)
+
+        self._lock = Lock()
+        """Keeps a message from being taken just after a shutdown has found nothing in flight."""
+        self._taken = 0
+        self._confirmed = 0
+        self._audited = 0
+        self._has_ended = False
+
+    @property
+    def in_flight(self) -> int:
+        """How many messages have left the source and are not confirmed."""
+        with self._lock:
+            return 0 if self._has_ended else self._taken - self._confirmed
+
+    @property
+    def is_done(self) -> bool:
+        """True if it will publish nothing more."""
+        return self._has_ended or not (self._wanted or self.in_flight)
+
+    def run(self) -> None:
+        """Publish until the source ends or fails, MQ_COUNT is reached, or a shutdown begins."""
+        try:
+            self._publish_source()
+            if isinstance(self._source, Generator):
+                self._source.close()  # Run its `finally` blocks.
+        except BadMessageError as error:
+            self._fail(str(error))
+        except BaseException as error:  # A SystemExit would end this thread silently.
+            where = loader.raised_at(error)
+            text = logs.error_text(error)
+            self._fail(f"The source raised {type(error).__name__}: {text}{where}.")
+        finally:
+            self._has_ended = True
+
+    def audit(self) -> None:
+        """With MQ_AUDIT, log the sequence number up to which all messages are confirmed."""
+        if self._settings.audit and self._confirmed > self._audited:
+            self._audited = self._confirmed
+            logs.audit("confirmed", instance=self._publisher.instance, through=self._audited)
+
+    @property
+    def _wanted(self) -> float:
+        """How many more messages to take from the source."""
+        if self._drain.requested:
+            return 0
+        return (self._settings.count or inf) - self._taken
+
+    def _publish_source(self) -> None:
+        for item in self._source:
+            messages: list[Any] = item if isinstance(item, list) else [item]
+            with self._lock:
+                wanted = self._wanted
+                taken = messages[: int(min(wanted, len(messages)))]
+                self._taken += len(taken)
+            if not wanted:
+                return
+
+            self._publish(taken)
+            if unsent := self.in_flight:
+                # Don't resume the source, or an outbox would mark these messages as sent.
+                detail = "These messages were not sent, because the producer stopped in an outage."
+                logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
+                self.has_unsent = True
+                return
+
+            # Resume the source after a fully published list, even the last one, so that an outbox
+            # can mark those rows as sent.
+            is_whole_list = isinstance(item, list) and len(taken) == len(item)
+            if not (self._wanted or is_whole_list):
+                return
+
+    def _publish(self, messages: list[Body]) -> None:
+        """Publish messages and wait for their confirms. Give up in a shutdown without a broker."""
+        start = 0
+        while start < len(messages):
+            count = self._wait_until_due(len(messages) - start)
+            if not count:
+                return
+            self.limiter.spend(count, monotonic())
+
+            due = messages[start : start + count]
+            self._publisher.publish_many(due, self._settings.queue, timeout=None)
+            self._confirmed += count
+            start += count
+
+    def _wait_until_due(self, most: int) -> int:
+        """Wait for a connection and for MQ_RATE, and return how many messages to publish now.
+
+        A shutdown doesn't wait: it publishes all the messages, or none if there is no connection.
+        """
+        while not self._drain.requested:
+            now = monotonic()
+            if not self._status.connected:
+                sleep(TICK)
+            elif due := self.limiter.due(now):
+                return int(min(due, most))
+            else:
+                sleep(min(self.limiter.wait(now), TICK))
+        return most if self._status.connected else 0
+
+    def _fail(self, reason: str) -> None:
+        self.has_failed = True
+        logs.event("source_failed", logging.ERROR, sequence=self._publisher.number, detail=reason)
+
+
+class NumberingPublisher(Publisher):
+    """Publishes on the producer's connection, with ids that an audit can count: INSTANCE-NUMBER."""
+
+    def __init__(self, settings: ProducerSettings, sender: Sender) -> None:
+        super().__init__()
+        self.instance = secrets.token_hex(6)
+        self.number = 1
+        """The sequence number of the next message."""
+        self._max_body = settings.max_body
+        self._audits = settings.audit
+        self._producer = sender
+
+    @property
+    def _sender(self) -> Sender:
+        return self._producer
+
+    def _encode_message(self, message: Body, app_id: str) -> Outgoing:
+        audit_id = f"{self.instance}-{self.number}"
+        outgoing = encode_message(message, audit_id, app_id)
+        if len(outgoing.body) > self._max_body:
+            raise BadMessageError(
+                f"The body has {len(outgoing.body)} bytes, but MQ_MAX_BODY allows {self._max_body}."
+                " Store large data elsewhere, and send its id in the message."
+            )
+
+        self.number += 1
+        if self._audits and outgoing.id != audit_id:
+            return outgoing.with_headers({AUDIT_ID: audit_id})
+        return outgoing

@@ -1,0 +1,50 @@
+"""Loads a source: the function that yields the messages."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterable
+
+from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import Body
+from rabbitmq_workers.runtime import loader
+
+VARIABLE = "MQ_SOURCE"
+
+
+def open_source(spec: str) -> Iterable[Body]:
+    """Call the function that MQ_SOURCE names. Raises ConfigError."""
+    if ":" not in spec:
+        reason = "Write it as module:function, such as shop:new_orders."
+        raise loader.config_error(VARIABLE, spec, reason)
+
+    function = loader.find(VARIABLE, spec)
+
+    def invalid(problem: str, advice: str) -> ConfigError:
+        reason = f"The source{loader.defined_at(function)} {problem}. {advice}"
+        return loader.config_error(VARIABLE, spec, reason)
+
+    if not callable(function):
+        raise invalid(f"is of type {type(function).__name__}", "Name a generator function.")
+    if inspect.isasyncgenfunction(function) or inspect.iscoroutinefunction(function):
+        raise invalid("is async", "Write it as a regular function that yields messages.")
+    if mismatch := loader.describe_mismatch(function, arguments=0):
+        raise invalid(mismatch, "Remove its parameters, or give them defaults.")
+
+    try:
+        items: object = function()
+    except (Exception, SystemExit) as error:
+        reason = f"The source raised {type(error).__name__}: {error}{loader.raised_at(error)}."
+        raise loader.config_error(VARIABLE, spec, reason) from error
+
+    if items is None:
+        raise invalid(
+            "has already run, and returned None",
+            "Each restart or retry runs it again, and repeats whatever it has published. If the"
+            " function publishes by itself, add `yield from ()` at its end, and set the producer's"
+            " kind to Job in the chart's values. Otherwise, use yield for each message.",
+        )
+    if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
+        raise invalid(f"returned {type(items).__name__}", "Use yield for each message instead.")
+    return items
