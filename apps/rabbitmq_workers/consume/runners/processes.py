@@ -146,16 +146,14 @@ class Process:
             self._clean_up()
             raise error
 
-        self._is_ready = True
         # An app that loads a model may have a longer startup probe, which the worker can't see.
         self._start_limit = max(self._start_limit, 2 * (time.monotonic() - self._started_at))
         if is_shutting_down():
             self.announce_shutdown()
 
     def announce_shutdown(self) -> None:
-        """Send SIGTERM to the child, unless it is still starting and has no signal handler yet."""
-        if self._is_ready:
-            self._child.send_signal(signal.SIGTERM)
+        """Tell the child. On SIGTERM, a library in the handler might return with half its work."""
+        self.inspector.announce_shutdown()
 
     def handle(self, invocation: Invocation, messages: list[Message]) -> Failures:
         """Call the handler in the child, which logs its errors.
@@ -247,7 +245,6 @@ class Process:
             os.killpg(self._child.pid, signal.SIGKILL)
 
     def _start(self) -> None:
-        self._is_ready = False
         self._started_at = time.monotonic()
         self._message_count = 0
         self._socket, child_socket = socket.socketpair()

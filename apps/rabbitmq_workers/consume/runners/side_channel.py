@@ -14,11 +14,14 @@ from typing import Any
 from prometheus_client import REGISTRY, Metric
 from prometheus_client.registry import Collector
 
+from rabbitmq_workers.runtime.shutdown import begin_shutdown
 from rabbitmq_workers.telemetry.metrics import add_up, only_cumulative
 
 ANSWER_SECONDS = 0.5
 """How long to wait for a process. It can't answer while its handler holds the GIL."""
 MAX_UNANSWERED = 2
+SHUTDOWN = "shutdown"
+"""The one request that gets no answer."""
 
 
 class Inspector(Collector):
@@ -66,6 +69,12 @@ class Inspector(Collector):
         with self._lock:
             return self._ask()
 
+    def announce_shutdown(self) -> None:
+        """Make `is_shutting_down` return True in the child."""
+        with self._lock, suppress(OSError):
+            if self._connection:
+                self._connection.send(SHUTDOWN)
+
     def _ask(self) -> str:
         if self._connection is None:
             return ""
@@ -97,8 +106,10 @@ class Responder:
         """Answer until the worker is gone."""
         with suppress(EOFError, OSError):
             while True:
-                self._connection.recv()
-                self.respond()
+                if self._connection.recv() == SHUTDOWN:
+                    begin_shutdown()
+                else:
+                    self.respond()
 
     def respond(self) -> None:
         """Send the metrics and the stack."""

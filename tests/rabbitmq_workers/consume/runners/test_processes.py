@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
 from rabbitmq_workers.settings import ConsumerSettings
 from tests.rabbitmq_workers.conftest import consumer_of
+from tests.support.waiting import wait_until
 
 APP = """\
 import asyncio
@@ -60,3 +62,43 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
         assert process.has_lost_lifespan
     finally:
         process._clean_up()
+
+
+CRAWLER = """\
+import os, signal, time
+from pathlib import Path
+import rabbitmq_workers
+
+app = rabbitmq_workers.App()
+
+@app.consumer("orders")
+def handle(body: bytes) -> None:
+    signals = []
+    signal.signal(signal.SIGTERM, lambda number, _: signals.append(number))
+    Path(os.fsdecode(body)).touch()
+    while not (signals or rabbitmq_workers.is_shutting_down()):
+        time.sleep(0.01)
+    assert not signals, "a library would have cut its work short"
+"""
+
+
+def test_shutdown_reaches_a_handler_without_a_signal_that_a_library_could_catch(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "crawler.py").write_text(CRAWLER)
+    monkeypatch.syspath_prepend(tmp_path)
+    settings = ConsumerSettings(handler="crawler:app")
+    spec = consumer_of("orders", handle).resolve()
+    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
+    started = tmp_path / "started"
+    process = Process(settings, spec)
+
+    with ThreadPoolExecutor(1) as pool:
+        try:
+            process.wait_until_ready()
+            failures = pool.submit(process.handle, invocation, [Message(bytes(started))])
+            wait_until(started.exists)
+            process.announce_shutdown()
+            assert failures.result(60) == {}
+        finally:
+            process._clean_up()
