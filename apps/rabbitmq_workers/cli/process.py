@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import getpass
 import glob
 import logging
@@ -10,6 +11,7 @@ import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
+from io import BufferedWriter, RawIOBase, TextIOWrapper
 from pathlib import Path
 from typing import NoReturn
 
@@ -21,11 +23,13 @@ from rabbitmq_workers.telemetry import logs
 
 EXIT_TIMEOUT_SECONDS = 3.0
 """How long to wait at exit for threads and processes that handlers started."""
+NO_ROOM = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 
 
 def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     """Run a command, report its error and exit."""
     complete_user_variables()
+    _buffer_output()
 
     restart.prepare()
     if restart.inherited:
@@ -44,13 +48,38 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     except KeyboardInterrupt:  # Ctrl-C came before the worker's signal handlers were set.
         code = Exit.FAILED
     except BrokenPipeError:  # The reader has gone, as after `| head`.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        _discard_output()
         code = Exit.FAILED
     except Exception as error:
-        logs.event("crashed", logging.CRITICAL, error=error, detail=f"{error}")
+        _report_crash(error)
         code = Exit.FAILED
 
     _exit(code)
+
+
+def _buffer_output() -> None:
+    """Undo PYTHONUNBUFFERED, under which a write to a full disk is cut short without an error."""
+    if isinstance(sys.stdout.buffer, RawIOBase):
+        sys.stdout = TextIOWrapper(
+            BufferedWriter(sys.stdout.buffer),
+            sys.stdout.encoding,
+            sys.stdout.errors,
+            line_buffering=True,
+        )
+
+
+def _discard_output() -> None:
+    """Drop what can't be written, or Python would try again at exit and print a traceback."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+
+
+def _report_crash(error: Exception) -> None:
+    if isinstance(error, OSError) and error.errno in NO_ROOM:
+        _discard_output()
+        advice = "Free some disk space, and run the command again."
+        print(f"The output is incomplete ({error.strerror}). {advice}", file=sys.stderr)
+    else:
+        logs.event("crashed", logging.CRITICAL, error=error, detail=f"{error}")
 
 
 def complete_user_variables() -> None:

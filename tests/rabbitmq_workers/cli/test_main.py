@@ -4,15 +4,28 @@ from __future__ import annotations
 
 import json
 import re
+import resource
+import subprocess
+from functools import partial
 from importlib import metadata
+from pathlib import Path
 
 import pytest
 
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import variables
+from rabbitmq_workers.settings import HINT_PREFIX, variables
 from tests.support import program
 
 COMMANDS = "dev run publish dead trigger values definitions schedule produce wait tick"
+DISK_BYTES = 1_000_000
+APP = """\
+from rabbitmq_workers import App
+
+app = App()
+
+@app.consumer("orders")
+def book(order: dict) -> None: ...
+"""
 
 
 def settings_in_help(command: str) -> set[str]:
@@ -37,7 +50,7 @@ def test_help_lists_every_command_on_one_screen() -> None:
 def test_each_command_lists_the_settings_that_it_reads() -> None:
     run, produce, wait, dead = map(settings_in_help, ["run", "produce", "wait", "dead"])
 
-    assert run | produce == set(variables())
+    assert run | produce == {name for name in variables() if not name.startswith(HINT_PREFIX)}
     assert {"MQ_URL", "MQ_QUEUE"} <= run & produce & wait
     assert "MQ_HANDLER" in run - produce - wait
     assert "MQ_SOURCE" in produce - run - wait
@@ -104,3 +117,28 @@ def test_worker_crash_logs_one_line_with_traceback_and_exits_with_1() -> None:
     assert (line["event"], line["level"], line["detail"]) == ("crashed", "critical", "a bug")
     assert 'raise RuntimeError("a bug")' in line["traceback"]
     assert result.stderr == ""
+
+
+@pytest.mark.parametrize("unbuffered", ["", "1"])
+@pytest.mark.parametrize("command", ["values", "definitions"])
+def test_output_that_fits_the_disk_only_in_part_exits_with_1(
+    tmp_path: Path, command: str, unbuffered: str
+) -> None:
+    (tmp_path / "shop.py").write_text(APP)
+
+    with (tmp_path / "output").open("w") as output:
+        output.seek(DISK_BYTES - 100)
+        result = subprocess.run(
+            [program.WORKERS, command, "shop:app"],
+            cwd=tmp_path,
+            env=program.environment(PYTHONUNBUFFERED=unbuffered, PYTHONDONTWRITEBYTECODE=1),
+            stdout=output,
+            stderr=subprocess.PIPE,
+            preexec_fn=partial(resource.setrlimit, resource.RLIMIT_FSIZE, (DISK_BYTES, DISK_BYTES)),
+            text=True,
+            check=False,
+        )
+
+    assert result.returncode == Exit.FAILED, result.stderr
+    assert result.stderr.splitlines()[-1].startswith("The output is incomplete")
+    assert "Traceback" not in result.stderr
