@@ -90,6 +90,11 @@ class StopCondition:
         """By queue: the messages that were handled, are with handlers, or are about to be."""
         self._busy_at = monotonic()
 
+    @property
+    def is_pending(self) -> bool:
+        """True if the process should end by itself, and hasn't got that far yet."""
+        return bool(self._count or self._idle_exit) and not self.is_met
+
     def reserve(self, queue: str, handled: int, running: int, wanted: int) -> int:
         """Record a queue's progress, and return how many of `wanted` more messages it may start."""
         if not self._count:

@@ -55,6 +55,7 @@ class ConsumerProcess:
         self._lifespan_seconds = share * settings.shutdown_timeout
         self._drain = Drain(settings.shutdown_timeout - self._lifespan_seconds)
         self._loop = EventLoop()
+        self._stop_condition = StopCondition(settings)
 
         self._runners: dict[str, Runner] = {}
         self._restart_plan = RestartPlan(self._runners, self._drain)
@@ -73,7 +74,16 @@ class ConsumerProcess:
             exit_code = self._consume() if self._open() else Exit.DRAINED
         finally:
             closed = self._close()
-        return exit_code or closed
+        return exit_code or closed or self._judge_stop()
+
+    def _judge_stop(self) -> Exit:
+        """Return the exit code after a clean shutdown, which may have cut a batch short."""
+        if not (self._drain.was_signalled and self._stop_condition.is_pending):
+            return Exit.DRAINED
+
+        detail = "The worker was stopped before it reached MQ_COUNT or MQ_IDLE_EXIT. Run it again."
+        logs.event("unfinished", logging.WARNING, detail=detail)
+        return Exit.UNDRAINED
 
     def _open(self) -> bool:
         """Start the lifespan. Returns False if a signal came first. Raises LifespanError."""
@@ -94,13 +104,13 @@ class ConsumerProcess:
         share = max(1, self._settings.prefetch_bytes // len(self._runners))
         settings = self._settings.model_copy(update={"prefetch_bytes": share})
 
+        self._stop_condition.note_activity(monotonic())  # A slow start doesn't count as idle.
         with keep_raw_properties(), closing(sender):
-            stop_condition = StopCondition(self._settings)
             supervisors = []
             schedulers = {}
             for queue, runner in self._runners.items():
                 consumer = consumer_class(runner.spec)(
-                    settings, runner, metrics[queue], sender, stop_condition
+                    settings, runner, metrics[queue], sender, self._stop_condition
                 )
                 schedulers[queue] = consumer.scheduler
                 if restart.inherited:
@@ -115,14 +125,14 @@ class ConsumerProcess:
                 port, process.status, process.registry, self._user_metrics(), host=host
             )
             futures = [_start(supervisor) for supervisor in supervisors]
-            self._wait_for_consumers(futures, stop_condition)
+            self._wait_for_consumers(futures)
 
         exit_codes = [future.result() for future in futures]
         if self._has_lost_lifespan:
             return Exit.FAILED  # even if the drain that followed left messages unfinished
 
         has_failed = Exit.REFUSED in exit_codes
-        if self._restart_plan.is_due and not (has_failed or stop_condition.is_met):
+        if self._restart_plan.is_due and not (has_failed or self._stop_condition.is_met):
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()
             attempts = {
@@ -142,15 +152,13 @@ class ConsumerProcess:
         }
         return UserMetrics(processes)
 
-    def _wait_for_consumers(
-        self, futures: list[Future[Exit]], stop_condition: StopCondition
-    ) -> None:
+    def _wait_for_consumers(self, futures: list[Future[Exit]]) -> None:
         """Wait for all consumers. Drain them after a failure, or once the stop condition is met."""
         running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
             has_failed = any(future.exception() or future.result() for future in ended)
-            if has_failed or self._has_lost_lifespan or stop_condition.is_met:
+            if has_failed or self._has_lost_lifespan or self._stop_condition.is_met:
                 self._drain.request()
             self._restart_plan.advance()
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import signal
 import time
+from typing import Any
 
 import pytest
 
@@ -15,7 +16,7 @@ pytestmark = pytest.mark.needs("broker")
 
 
 def test_stopped_producer_waits_for_its_confirms(harness: WorkerHarness) -> None:
-    producer = harness.start("produce")
+    producer = harness.start("produce", hint_kind="Deployment")
     producer.wait_for("confirmed")
     assert producer.stop() == 0
     assert harness.broker.depth(harness.queue) == len(producer.confirmed)
@@ -72,3 +73,24 @@ def test_worker_stopped_while_disconnected_exits_with_0(harness: WorkerHarness) 
     consumer = harness.start("run", url="amqp://u:p@127.0.0.1:1")
     consumer.wait_for("disconnected", reason="unreachable")
     assert consumer.stop() == 0
+
+
+@pytest.mark.parametrize("limit", [{"count": 2}, {"idle_exit": 3600}], ids=str)
+def test_consumer_stopped_before_its_count_or_idle_exit_exits_with_4(
+    harness: WorkerHarness, limit: dict[str, Any]
+) -> None:
+    harness.produce(1)
+    consumer = harness.start("run", **limit)
+    consumer.wait_for("handled")
+
+    assert consumer.stop() == 4
+    assert consumer.find("unfinished", level="warning")
+
+
+def test_consumer_that_reaches_its_count_in_a_drain_exits_with_0(harness: WorkerHarness) -> None:
+    harness.produce(1)
+    consumer = harness.start("run", seconds=1, handler="trial:slow", count=1)
+    consumer.until(lambda: consumer.metric("in_flight") == 1, "a handler at work")
+
+    assert consumer.stop() == 0
+    assert len(consumer.handled) == 1
