@@ -192,6 +192,13 @@ class ProducerSettings(ProcessSettings):
         ge=1,
         description="How many messages may wait for the broker's confirm at once.",
     )
+    hint_kind: str = ""
+    """The kind of the chart's workload, if that is a Deployment."""
+
+    @property
+    def is_deployment(self) -> bool:
+        """True if Kubernetes restarts the process whenever it exits, and stops it in rollouts."""
+        return self.hint_kind == "Deployment"
 
 
 class ConsumerSettings(ProcessSettings):
@@ -407,7 +414,10 @@ def _describe_error(details: ErrorDetails) -> str:
 
 def _describe_missing(name: str) -> str:
     if name == "MQ_QUEUE":
-        return "MQ_QUEUE is not set. Set it to the name of the queue to publish to."
+        return (
+            "MQ_QUEUE is not set. Set it to the name of the queue to publish to, or name the queue"
+            " after the source, as in `workers produce shop:rows orders`."
+        )
 
     error = "MQ_URL is not set. Set it to the broker's URL, such as amqp://guest:guest@localhost."
     if os.path.isfile(".env"):  # noqa: PTH113 - never raises

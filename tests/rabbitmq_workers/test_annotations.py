@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 import pytest
 
 from rabbitmq_workers import ConfigError, Message
-from rabbitmq_workers.produce.source import open_source
+from rabbitmq_workers.produce.source import load_source
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
 
@@ -162,6 +162,6 @@ def test_only_the_payloads_annotation_must_exist_at_run_time(
         broker.deliver("orders", [{"id": 7}])
 
     assert "booked Order(id=7) test-1" in capsys.readouterr().out
-    assert list(open_source("shop:feed")) == ["one"]
+    assert list(load_source("shop:feed")) == ["one"]
     with pytest.raises(ConfigError, match=r"'amount' .* annotation Decimal, .* name 'Decimal' is"):
         MemoryBroker({"payments": shop.pay})

@@ -103,7 +103,12 @@ INVALID_URLS = [
 ]
 INVALID_NAMES = [
     ("MQ_CH", "other", "MQ_CH=other contradicts MQ_QUEUE=test. Set only MQ_QUEUE."),
-    ("MQ_QUEUE", "", "MQ_QUEUE is not set. Set it to the name of the queue to publish to."),
+    (
+        "MQ_QUEUE",
+        "",
+        "MQ_QUEUE is not set. Set it to the name of the queue to publish to, or name the queue"
+        " after the source, as in `workers produce shop:rows orders`.",
+    ),
     (
         "MQ_URL",
         "",

@@ -63,17 +63,19 @@ def test_workers_in_steady_use_keep_their_connections(
 ) -> None:
     busy, secure, patient, large = harnesses
     tls = broker.tls()
-    blocked = alarmed.start("produce", rate=100, heartbeat=2)
+    blocked = alarmed.start("produce", hint_kind="Deployment", rate=100, heartbeat=2)
     blocked.wait_for("blocked")
     workers = [
         blocked,
-        busy.start("produce", rate=20, heartbeat=2),
+        busy.start("produce", hint_kind="Deployment", rate=20, heartbeat=2),
         busy.start("run", heartbeat=2),
-        secure.start("produce", rate=20, heartbeat=2, **tls),
+        secure.start("produce", hint_kind="Deployment", rate=20, heartbeat=2, **tls),
         secure.start("run", heartbeat=2, **tls),
-        patient.start("produce", rate=1, heartbeat=2),
+        patient.start("produce", hint_kind="Deployment", rate=1, heartbeat=2),
         patient.start("run", seconds=8, handler="trial:slow", heartbeat=2),
-        large.start("produce", source="sources:photos", rate=2, heartbeat=2),
+        large.start(
+            "produce", hint_kind="Deployment", source="sources:photos", rate=2, heartbeat=2
+        ),
         large.start("run", heartbeat=2),
     ]
     for worker in workers:
@@ -128,7 +130,7 @@ def test_expired_client_certificate_is_reloaded_from_files(
 
     variables: dict[str, Any] = harness.broker.tls() | files
     renew(timedelta(seconds=VALID_S))
-    producer = harness.start("produce", **variables, rate=10)
+    producer = harness.start("produce", hint_kind="Deployment", **variables, rate=10)
     producer.wait_for("confirmed")
     sleep(VALID_S + 1)
     assert not producer.find("disconnected")

@@ -55,6 +55,15 @@ MASK = "**********"
 """What pydantic writes in place of a secret."""
 
 
+class BodyTypeError(BadMessageError):
+    """A value's type can't be a message's body."""
+
+    def __init__(self, text: str, kind: str = "") -> None:
+        super().__init__(text)
+        self.kind = kind
+        """The name of the value's type."""
+
+
 def encode_message(item: object, default_id: str, app_id: str | None = None) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
     message, payload = DEFAULTS, item
@@ -145,9 +154,10 @@ def _encode_payload(payload: object) -> _Encoded:
         return _Encoded(encode_json(payload, "list"), JSON)
 
     kind = type(payload).__name__
-    raise BadMessageError(
+    raise BodyTypeError(
         f"A message's body can't be of type {kind}. Publish a pydantic model, a dataclass, a dict,"
-        " a list, str or bytes."
+        " a list, str or bytes.",
+        kind,
     )
 
 

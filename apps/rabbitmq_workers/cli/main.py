@@ -73,7 +73,7 @@ def _create_parser() -> argparse.ArgumentParser:
         values.add_arguments(add(values.values))
     definitions.add_arguments(add(definitions.definitions))
     periodic.add_schedule_arguments(add(periodic.schedule))
-    add(produce.produce)
+    produce.add_arguments(add(produce.produce))
     add(wait.wait)
     periodic.add_tick_arguments(add(periodic.tick))
     return parser

@@ -1,45 +1,143 @@
-"""A producer process: a thread that reads the source, and the connection that publishes."""
+"""A producer process: it reads the source in a thread, and decides on the exit code."""
 
 from __future__ import annotations
 
+import logging
+from collections.abc import Iterable
 from threading import Thread
+from time import monotonic, sleep
 
+from rabbitmq_workers.amqp.session import TICK
+from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.message import Body
 from rabbitmq_workers.produce.producer import Producer
-from rabbitmq_workers.runtime import health
+from rabbitmq_workers.runtime import health, loader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings, ProducerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import (
-    ProcessMetrics,
-    ProducerMetrics,
-)
+from rabbitmq_workers.telemetry.metrics import ProcessMetrics, ProducerMetrics
 
 CLOSE_WITHIN = 1.0
-"""Seconds to wait for a source to close."""
+"""Seconds to wait for a source that has no confirmed list to record."""
 
 
-def run_producer(connection: ConnectionSettings, settings: ProducerSettings) -> Exit:
-    """Publish the source, and return the exit code. Raises ConfigError."""
-    metrics = ProducerMetrics()
-    drain = Drain(settings.shutdown_timeout)
-    producer = Producer(settings, connection.confirm_timeout, drain, metrics)
+class ProducerProcess:
+    """Publishes a source. It exits with 0 only if that work is done, or isn't meant to end."""
 
-    process = ProcessMetrics({settings.queue: metrics})
-    health.serve(settings.health_port, process.status, process.registry, host=settings.health_host)
-    drain.listen()
+    def __init__(
+        self, connection: ConnectionSettings, settings: ProducerSettings, source: Iterable[Body]
+    ) -> None:
+        self._connection = connection
+        self._settings = settings
+        self._drain = Drain(settings.shutdown_timeout)
+        self._metrics = ProducerMetrics()
+        self._process = ProcessMetrics({settings.queue: self._metrics})
+        self._producer = Producer(
+            source, settings, connection.confirm_timeout, self._drain, self._metrics
+        )
+        self._reader = self._producer.reader
+        # A daemon, so that a source that blocks can't hold up the exit.
+        self._thread = Thread(target=self._read, name="source", daemon=True)
+        self._has_failed = False
 
-    # A daemon, so that a source that blocks can't hold up the exit.
-    thread = Thread(target=producer.reader.run, name="source", daemon=True)
-    thread.start()
-    code = ConnectionSupervisor(connection, producer, drain, metrics).run()
-    drain.request()
-    thread.join(CLOSE_WITHIN)
-    producer.reader.audit()
+    def run(self, *, may_use_any_port: bool) -> Exit:
+        """Publish, and return the exit code. Raises ConfigError if the health port is taken."""
+        health.serve(
+            self._settings.health_port,
+            self._process.status,
+            self._process.registry,
+            host=self._settings.health_host,
+            may_use_any_port=may_use_any_port,
+        )
+        self._drain.listen()
 
-    if code is Exit.DRAINED and producer.reader.has_failed:
-        code = Exit.FAILED
-    elif code is Exit.DRAINED and producer.reader.has_unsent:
-        code = Exit.UNDRAINED
-    logs.event("ended", exit=code.name.lower())
-    return code
+        self._producer.progress.log_start()
+        self._thread.start()
+        supervisor = ConnectionSupervisor(
+            self._connection, self._producer, self._drain, self._metrics
+        )
+        code = supervisor.run()
+
+        self._drain.request()
+        self._wait_for_source()
+        self._reader.audit()
+        code = code or self._judge_source()
+
+        would_start_over = self._settings.is_deployment and not self._settings.count
+        if would_start_over and self._reader.has_source_ended:
+            self._idle_until_signal()
+        self._producer.progress.log_end(code, self._reader.has_source_ended)
+        return code
+
+    def _read(self) -> None:
+        try:
+            self._reader.run()
+        except BadMessageError as error:
+            self._fail(str(error))
+        except BaseException as error:  # A SystemExit would end this thread silently.
+            where = loader.raised_at(error)
+            text = logs.error_text(error)
+            self._fail(f"The source raised {type(error).__name__}: {text}{where}.", error)
+
+    def _fail(self, reason: str, error: BaseException | None = None) -> None:
+        self._has_failed = True
+        sequence = self._reader.sequence
+        logs.event("source_failed", logging.ERROR, error, sequence=sequence, detail=reason)
+
+    def _wait_for_source(self) -> None:
+        """Let the code after the last `yield` finish, such as an outbox that marks its rows.
+
+        A source that has yielded no list for a long time is waiting for data, so it gets no time.
+        """
+        self._thread.join(CLOSE_WITHIN)
+
+        deadline = monotonic() + self._drain.remaining
+        if not self._reader.has_reached_count:
+            recorded_by = self._reader.list_confirmed_at + self._settings.shutdown_timeout
+            deadline = min(deadline, recorded_by)
+
+        seconds = deadline - monotonic()
+        if self._thread.is_alive() and seconds > 0:
+            detail = f"Waiting up to {seconds:.0f} s for the source to reach its next yield."
+            logs.event("waiting_for_source", detail=detail)
+            self._thread.join(seconds)
+
+    def _judge_source(self) -> Exit:
+        """Return the exit code of a producer whose connection has ended cleanly."""
+        if self._has_failed:
+            return Exit.FAILED
+        if self._reader.has_unsent:
+            return Exit.UNDRAINED
+
+        is_rollout = self._settings.is_deployment and self._drain.was_signalled
+        if self._reader.has_source_ended or is_rollout:
+            return Exit.DRAINED
+
+        if not self._reader.has_reached_count:
+            detail = "The producer was stopped before its source had ended. Run it again."
+        elif self._thread.is_alive():
+            detail = (
+                "All messages of MQ_COUNT are confirmed, but the source's code after its last yield"
+                " was cut off. If that code is slow, raise MQ_SHUTDOWN_TIMEOUT. If the source was"
+                " waiting for more data, make it yield [] while it waits."
+            )
+        else:
+            return Exit.DRAINED
+
+        logs.event("unfinished", logging.WARNING, detail=detail)
+        return Exit.UNDRAINED
+
+    def _idle_until_signal(self) -> None:
+        """Stay up, or Kubernetes would restart the container and publish everything again."""
+        self._metrics.source_ended.set(1)
+        self._process.status.is_idle = True
+
+        detail = (
+            "The source has ended, so this pod publishes nothing more. Each new pod runs the source"
+            " again. To run it once, give the worker `kind: Job`. If the source should go on, make"
+            " it an endless loop."
+        )
+        logs.event("source_ended", logging.WARNING, detail=detail)
+        while not self._drain.was_signalled:
+            sleep(TICK)

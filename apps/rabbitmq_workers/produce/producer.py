@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Iterable
 from time import monotonic
 
 from rabbitmq_workers.amqp.background import PublishingListener
@@ -11,6 +12,8 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.errors import UnroutableError
+from rabbitmq_workers.message import Body
+from rabbitmq_workers.produce.progress import Progress
 from rabbitmq_workers.produce.reader import SourceReader
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
@@ -26,6 +29,7 @@ class Producer(PublishingListener):
 
     def __init__(
         self,
+        source: Iterable[Body],
         settings: ProducerSettings,
         confirm_timeout: float,
         drain: Drain,
@@ -33,7 +37,8 @@ class Producer(PublishingListener):
     ) -> None:
         super().__init__(settings.max_unconfirmed, PUBLISH_METRICS)
         self.queue = settings.queue
-        self.reader = SourceReader(settings, self, drain, metrics.status)
+        self.reader = SourceReader(source, settings, self, drain, metrics.status)
+        self.progress = Progress(settings)
         self._confirm_timeout = confirm_timeout
         self._metrics = metrics
         self._backoff = Backoff()
@@ -104,8 +109,9 @@ class Producer(PublishingListener):
             session.close(ConnectionFailure("confirm_timeout", text))
 
     def _report(self, now: float) -> None:
-        if int(now) > int(self._ticked_at):  # Audit only once a second, to keep the log small.
+        if int(now) > int(self._ticked_at):  # Only once a second, to keep the log small.
             self.reader.audit()
+            self.progress.log_if_due()
 
         elapsed = now - self._ticked_at
         self._ticked_at = now

@@ -4,77 +4,88 @@ from __future__ import annotations
 
 import logging
 import secrets
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from math import inf
 from threading import Lock
 from time import monotonic, sleep
 from typing import Any
 
-from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.amqp.encoding import BodyTypeError, encode_message
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.produce.rate import RateLimiter
-from rabbitmq_workers.produce.source import open_source
 from rabbitmq_workers.publishing import Publisher
-from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import (
-    Status,
-)
+from rabbitmq_workers.telemetry.metrics import Status
 
 
 class SourceReader:
     """Publishes a source at MQ_RATE. The source continues once what it yielded is confirmed."""
 
     def __init__(
-        self, settings: ProducerSettings, sender: Sender, drain: Drain, status: Status
+        self,
+        source: Iterable[Body],
+        settings: ProducerSettings,
+        sender: Sender,
+        drain: Drain,
+        status: Status,
     ) -> None:
         self.limiter = RateLimiter(settings.rate, monotonic())
-        self.has_failed = False
+        self.has_source_ended = False
+        """True if the source has returned, and no shutdown can have made it return."""
         self.has_unsent = False
+        self.list_confirmed_at = -inf
+        """When the source last continued after a list that had messages."""
+        self._source = source
         self._settings = settings
         self._drain = drain
         self._status = status
         self._publisher = NumberingPublisher(settings, sender)
-        self._source = open_source(settings.source)
 
         self._lock = Lock()
         """Keeps a message from being taken just after a shutdown has found nothing in flight."""
         self._taken = 0
         self._confirmed = 0
         self._audited = 0
-        self._has_ended = False
+        self._has_returned = False
 
     @property
     def in_flight(self) -> int:
         """How many messages have left the source and are not confirmed."""
         with self._lock:
-            return 0 if self._has_ended else self._taken - self._confirmed
+            return 0 if self._has_returned else self._taken - self._confirmed
 
     @property
     def is_done(self) -> bool:
         """True if it will publish nothing more."""
-        return self._has_ended or not (self._wanted or self.in_flight)
+        return self._has_returned or not (self._wanted or self.in_flight)
+
+    @property
+    def has_reached_count(self) -> bool:
+        """True once MQ_COUNT messages are confirmed."""
+        return self._confirmed >= (self._settings.count or inf)
+
+    @property
+    def sequence(self) -> int:
+        """The number of the next message, counted from 1."""
+        return self._publisher.number
 
     def run(self) -> None:
-        """Publish until the source ends or fails, MQ_COUNT is reached, or a shutdown begins."""
+        """Publish until the source ends, MQ_COUNT is reached, or a shutdown begins.
+
+        Raises BadMessageError, or whatever the source raises.
+        """
         try:
             self._publish_source()
             if isinstance(self._source, Generator):
                 self._source.close()  # Run its `finally` blocks.
-        except BadMessageError as error:
-            self._fail(str(error))
-        except BaseException as error:  # A SystemExit would end this thread silently.
-            where = loader.raised_at(error)
-            text = logs.error_text(error)
-            self._fail(f"The source raised {type(error).__name__}: {text}{where}.")
         finally:
-            self._has_ended = True
+            self._has_returned = True
 
     def audit(self) -> None:
         """With MQ_AUDIT, log the sequence number up to which all messages are confirmed."""
@@ -99,7 +110,11 @@ class SourceReader:
             if not wanted:
                 return
 
-            self._publish(taken)
+            try:
+                self._publish(taken)
+            except BodyTypeError as error:
+                raise _explain_body_type(error.kind) from None
+
             if unsent := self.in_flight:
                 # Don't resume the source, or an outbox would mark these messages as sent.
                 detail = "These messages were not sent, because the producer stopped in an outage."
@@ -112,6 +127,10 @@ class SourceReader:
             is_whole_list = isinstance(item, list) and len(taken) == len(item)
             if not (self._wanted or is_whole_list):
                 return
+            if is_whole_list and taken:
+                self.list_confirmed_at = monotonic()
+
+        self.has_source_ended = not self._drain.requested
 
     def _publish(self, messages: list[Body]) -> None:
         """Publish messages and wait for their confirms. Give up in a shutdown without a broker."""
@@ -142,9 +161,14 @@ class SourceReader:
                 sleep(min(self.limiter.wait(now), TICK))
         return most if self._status.connected else 0
 
-    def _fail(self, reason: str) -> None:
-        self.has_failed = True
-        logs.event("source_failed", logging.ERROR, sequence=self._publisher.number, detail=reason)
+
+def _explain_body_type(kind: str) -> BadMessageError:
+    """Replace the advice of `publish` to send a list, which means something else in a source."""
+    return BadMessageError(
+        f"A message's body can't be of type {kind}. Publish a pydantic model, a dataclass, a dict,"
+        " str or bytes. A yielded list is a batch, in which each item is a message. To publish a"
+        " list as one message, yield Publishing(row)."
+    )
 
 
 class NumberingPublisher(Publisher):

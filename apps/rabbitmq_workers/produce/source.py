@@ -13,17 +13,24 @@ from rabbitmq_workers.runtime import loader
 VARIABLE = "MQ_SOURCE"
 
 
-def open_source(spec: str) -> Iterable[Body]:
-    """Call the function that MQ_SOURCE names. Raises ConfigError."""
+def load_source(spec: str, origin: str = VARIABLE) -> Iterable[Body]:
+    """Import `module:function`, and call it. Raises ConfigError.
+
+    `origin` is the variable that names the source, or empty if the command line does.
+    """
     if ":" not in spec:
         reason = "Write it as module:function, such as shop:new_orders."
-        raise loader.config_error(VARIABLE, spec, reason)
+        raise loader.config_error(origin, spec, reason)
 
-    function = loader.find(VARIABLE, spec)
+    return open_source(loader.find(origin, spec), spec, origin)
+
+
+def open_source(function: object, name: str, origin: str = "") -> Iterable[Body]:
+    """Call a source, and return what it yields. Raises ConfigError, which shows its `name`."""
 
     def invalid(problem: str, advice: str) -> ConfigError:
         reason = f"The source{loader.defined_at(function)} {problem}. {advice}"
-        return loader.config_error(VARIABLE, spec, reason)
+        return loader.config_error(origin, name, reason)
 
     if not callable(function):
         raise invalid(f"is of type {type(function).__name__}", "Name a generator function.")
@@ -36,7 +43,7 @@ def open_source(spec: str) -> Iterable[Body]:
         items: object = function()
     except (Exception, SystemExit) as error:
         reason = f"The source raised {type(error).__name__}: {error}{loader.raised_at(error)}."
-        raise loader.config_error(VARIABLE, spec, reason) from error
+        raise loader.config_error(origin, name, reason) from error
 
     if items is None:
         raise invalid(

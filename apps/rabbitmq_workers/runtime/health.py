@@ -160,23 +160,26 @@ def serve(
     users: Collector = REGISTRY,
     *,
     host: str = "",
+    may_use_any_port: bool = False,
 ) -> Server:
     """Serve /livez, /readyz and /metrics, on `host` or else on every address.
 
-    Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken.
+    Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken, unless
+    `may_use_any_port` is True.
     """
     if _resumed:
         server = _resumed
         server.probes = probes
         server.collectors = [registry, users]
     else:
-        server = Server(_open_port(host, port), probes, [registry, users])
+        listener = _open_port(host, port, may_use_any_port or port is None)
+        server = Server(listener, probes, [registry, users])
 
     logs.event("listening", port=server.port)
     return server
 
 
-def _open_port(host: str, port: int | None) -> socket.socket:
+def _open_port(host: str, port: int | None, may_use_any_port: bool) -> socket.socket:
     try:
         return _listen(host, PORT if port is None else port)
     except OSError as error:
@@ -185,7 +188,7 @@ def _open_port(host: str, port: int | None) -> socket.socket:
                 f"MQ_HEALTH_HOST={host!r} is not an IPv4 address of this machine. Use 127.0.0.1"
                 " to listen locally, or unset the variable to listen on every address."
             ) from None
-        if port is None:
+        if may_use_any_port:
             return _listen(host, 0)
 
         reason = os.strerror(error.errno or 0)

@@ -20,11 +20,11 @@ class Exit(IntEnum):
 
     meaning: str
 
-    DRAINED = 0, "The command succeeded, and left no message unfinished."
+    DRAINED = 0, "The command succeeded, and left no work unfinished."
     FAILED = 1, "The command failed, for example because a lifespan or a source raised an error."
     MISCONFIGURED = 2, "The command line, a variable or the app is invalid."
     REFUSED = 3, "The broker refused the credentials or an operation, and retrying can't help."
-    UNDRAINED = 4, "MQ_SHUTDOWN_TIMEOUT, a second signal or an outage left messages unfinished."
+    UNDRAINED = 4, "A signal, MQ_SHUTDOWN_TIMEOUT or an outage left work unfinished."
 
     def __new__(cls, code: int, meaning: str) -> Exit:
         """Create a code with its meaning."""

@@ -68,6 +68,8 @@ class ProcessStatus:
     """The state of all queues of a process. Each reason names its queue if there are several."""
 
     def __init__(self, by_queue: Mapping[str, Status]) -> None:
+        self.is_idle = False
+        """True if the process has done its work, and stays ready without a connection."""
         self._by_queue = by_queue
 
     @property
@@ -78,6 +80,9 @@ class ProcessStatus:
     @property
     def unready(self) -> str | None:
         """Why messages can't flow on one or more queues, or None."""
+        if self.is_idle:
+            return None
+
         reasons = {queue: status.unready for queue, status in self._running.items()}
         return self._join(reasons) if reasons else "draining"
 
@@ -134,6 +139,11 @@ class PublishMetrics:
             buckets=LATENCIES,
         )
 
+    def count_confirmed(self) -> int:
+        """Return how many messages the broker has confirmed to this process."""
+        [metric] = self.confirmed.collect()
+        return int(metric.samples[0].value)
+
 
 PUBLISH_METRICS = PublishMetrics()
 """Registered in the default registry, so that a web app or a handler's process exports them too."""
@@ -151,6 +161,12 @@ class ProducerMetrics(Metrics):
             "backpressure_seconds_total",
             "Time spent blocked by an alarm or backing off",
             "reason",
+        )
+        self.source_ended = Gauge(
+            "source_ended",
+            "1 if the source has ended in a Deployment",
+            namespace=NAMESPACE,
+            registry=self.registry,
         )
 
 

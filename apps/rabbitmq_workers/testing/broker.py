@@ -31,6 +31,7 @@ from rabbitmq_workers.testing.caller import (
 )
 from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
+from rabbitmq_workers.testing.producer import Source, run_source
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
 
 Model = TypeVar("Model")
@@ -241,6 +242,47 @@ class MemoryBroker:
         histories: list[MessageResult] = []
         await self._run_async(partial(self._deliver, queue, list(messages), histories))
         return Consumed(tuple(histories))
+
+    def produce(self, source: Source, queue: str, *, count: int = 0) -> None:
+        """Publish what a source yields, like the command `workers produce`, and run the handlers.
+
+        There is no rate limit. If the source raises an exception, so does this method.
+
+        Args:
+            source: The generator function.
+            queue: The queue to publish to.
+            count: Stop after this many messages, like `MQ_COUNT`. An endless source needs this.
+
+        Raises:
+            ConfigError: The function is not a valid source.
+            BadMessageError: The source yielded something that can't be published.
+            PublishError: The queue doesn't exist.
+            TimeoutError: The source still yields after the broker's `timeout`.
+
+        Example:
+            ```python
+            from collections.abc import Iterator
+
+            from rabbitmq_workers.testing import MemoryBroker
+
+            def rows() -> Iterator[dict]:
+                yield {"id": 1}
+
+            with MemoryBroker(queues=["orders"]) as broker:
+                broker.produce(rows, "orders")
+                assert broker.published("orders", dict) == [{"id": 1}]
+            ```
+        """
+        self._require_running()
+        run_source(source, queue, count, self._capture, self._timeout)
+        self.join()
+
+    async def produce_async(self, source: Source, queue: str, *, count: int = 0) -> None:
+        """Like `produce`, for use inside `async with`."""
+        self._require_running()
+        run = partial(run_source, source, queue, count, self._capture, self._timeout)
+        await self._create_caller().run_async(run)
+        await self.join_async()
 
     def advance(self, time: Duration) -> None:
         """Move the broker's clock forward, and handle the delayed messages that become due.

@@ -50,6 +50,7 @@ class Fleet:
             **self.settings,
             "url": self.url,
             "rate": self.rate,
+            "hint_kind": "Deployment",
             "concurrency": 4,
             "handler": "trial:upload_now_and_then",
         }

@@ -224,7 +224,9 @@ def test_worker_fails_over_when_connected_host_goes_down(harness: WorkerHarness)
         proxy.port: proxy for proxy in (FaultProxy(harness.broker.amqp_port) for _ in range(2))
     }
     hosts = ",".join(f"127.0.0.1:{port}" for port in proxies)
-    producer = harness.start("produce", url=f"amqp://guest:guest@{hosts}", rate=50)
+    producer = harness.start(
+        "produce", url=f"amqp://guest:guest@{hosts}", rate=50, hint_kind="Deployment"
+    )
     first = producer.wait_for("connected")["broker"]
     proxies[int(first.rpartition(":")[2].strip("/"))].down()
     producer.until(lambda: len(producer.find("connected")) == 2, "a second connection")

@@ -27,6 +27,7 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, ProducerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
+from sample_workers.producer import greetings
 from tests.rabbitmq_workers.conftest import consumer_of
 from tests.support.harness import WorkerHarness
 
@@ -94,7 +95,7 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[SessionListene
 def producer(connection: ConnectionSettings, queue: str) -> tuple[SessionListener, ProducerMetrics]:
     metrics = ProducerMetrics()
     settings = ProducerSettings(queue=queue)
-    return Producer(settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
+    return Producer(greetings(), settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
 
 
 class Footprint:

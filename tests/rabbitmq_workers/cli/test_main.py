@@ -99,7 +99,8 @@ def test_invalid_settings_print_only_config_errors() -> None:
     assert result.stderr.splitlines() == [
         "MQ_ZZZ is not a known variable. Unset or rename it, because the prefix MQ_ is reserved for"
         " the variables in `workers run --help` and `workers produce --help`.",
-        "MQ_QUEUE is not set. Set it to the name of the queue to publish to.",
+        "MQ_QUEUE is not set. Set it to the name of the queue to publish to, or name the queue"
+        " after the source, as in `workers produce shop:rows orders`.",
     ]
 
 

@@ -34,9 +34,9 @@ class Flow:
     consumers: list[WorkerProcess] = field(default_factory=list)
 
     def produce(self, **variables: Any) -> WorkerProcess:
-        """Start a producer."""
+        """Start a producer, as the chart does in a Deployment."""
         given = {"rate": RATE, "max_unconfirmed": 100, **self.settings, **variables}
-        self.producers.append(self.harness.start("produce", **given))
+        self.producers.append(self.harness.start("produce", hint_kind="Deployment", **given))
         return self.producers[-1]
 
     def consume(self, seconds: float = 0.0, **variables: Any) -> WorkerProcess:

@@ -38,7 +38,9 @@ def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
         assert producer.sent == before
         assert producer.metric("expected_published_total") > before + RATE
         # What a source has yielded is still published after SIGTERM.
-        stopped = flow.harness.start("produce", source="sources:three_at_once")
+        stopped = flow.harness.start(
+            "produce", source="sources:three_at_once", hint_kind="Deployment"
+        )
         stopped.wait_for("blocked")
         stopped.signal(signal.SIGTERM)
     finally:

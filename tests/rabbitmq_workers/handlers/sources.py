@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Iterator
 from itertools import count
 from pathlib import Path
 
-from rabbitmq_workers import Publishing
+from rabbitmq_workers import Publishing, is_shutting_down, publish
 
 
 def three() -> Iterator[str | bytes | Publishing]:
@@ -129,3 +129,31 @@ def photos() -> Iterator[bytes]:
     """Yield bodies of 5 MB forever."""
     while True:
         yield b"x" * 5_000_000
+
+
+def until_shutdown() -> Iterator[list[str]]:
+    """Yield one list, and return early in a shutdown."""
+    yield ["one"]
+    while not is_shutting_down():
+        time.sleep(0.01)
+
+
+def publishes_by_itself() -> Iterator[str]:
+    """Publish TRIAL_MESSAGES messages at 20 a second, and yield nothing."""
+    for number in range(int(os.environ["TRIAL_MESSAGES"])):
+        publish(str(number), os.environ["MQ_QUEUE"])
+        time.sleep(0.05)
+    yield from ()
+
+
+def slow_outbox() -> Iterator[list[str]]:
+    """Yield lists forever, and take TRIAL_SECONDS to write each one's end to TRIAL_NOTED."""
+    for first in count(1, 100):
+        yield [str(number) for number in range(first, first + 100)]
+        time.sleep(float(os.environ["TRIAL_SECONDS"]))
+        Path(os.environ["TRIAL_NOTED"]).write_text(str(first + 99))
+
+
+def yields_a_row() -> Iterator[list[object]]:
+    """Yield a list that is meant as one message."""
+    yield [1, "cat"]

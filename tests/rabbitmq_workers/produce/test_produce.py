@@ -14,7 +14,7 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce.rate import MAX_LAG, RateLimiter
 from rabbitmq_workers.produce.reader import SourceReader
-from rabbitmq_workers.produce.source import open_source
+from rabbitmq_workers.produce.source import load_source
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings, load_connection
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
@@ -72,7 +72,7 @@ def test_source_sees_all_confirms_before_producer_exits(
 ) -> None:
     noted = tmp_path / "noted"
     monkeypatch.setenv("TRIAL_NOTED", str(noted))
-    producer = harness.start("produce", source="sources:outbox")
+    producer = harness.start("produce", source="sources:outbox", hint_kind="Deployment")
     producer.until(noted.exists, "first list")
     assert producer.stop() == 0
     assert len(bodies(harness)) == int(noted.read_text())
@@ -122,7 +122,7 @@ def test_sample_publishes_each_greeting_once_and_in_order(
 def test_idle_source_has_its_message_published_and_ends_on_sigterm(
     harness: WorkerHarness, source: str
 ) -> None:
-    producer = harness.start("produce", source=f"sources:{source}")
+    producer = harness.start("produce", source=f"sources:{source}", hint_kind="Deployment")
     producer.wait_for("confirmed")
     assert producer.stop() == 0
     assert bodies(harness) == [b"one"]
@@ -140,7 +140,9 @@ def test_expected_count_grows_while_the_source_is_idle(harness: WorkerHarness) -
 def test_sigterm_publishes_the_rest_of_a_list_regardless_of_the_rate(
     harness: WorkerHarness,
 ) -> None:
-    producer = harness.start("produce", source="sources:three_at_once", rate=0.001)
+    producer = harness.start(
+        "produce", source="sources:three_at_once", rate=0.001, hint_kind="Deployment"
+    )
     assert producer.wait_for("confirmed")["through"] == 1
     assert producer.stop() == 0
     assert bodies(harness) == [b"one", b"two", b"three"]
@@ -222,7 +224,7 @@ def test_unknown_source_exits_with_2(harness: WorkerHarness) -> None:
 
 
 def test_source_without_signature_is_called_without_arguments() -> None:
-    assert list(open_source("builtins:set")) == []
+    assert list(load_source("builtins:set")) == []
 
 
 @pytest.mark.parametrize(
@@ -264,7 +266,7 @@ def test_source_without_signature_is_called_without_arguments() -> None:
 )
 def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        open_source(spec)
+        load_source(spec)
     assert with_source_line(caught.value) == f"Can't load MQ_SOURCE={spec}. {problem}"
 
 
@@ -330,7 +332,7 @@ def test_feed_publishes_at_the_configured_rate(
     status.connected = True
 
     with closing(BackgroundPublisher(lambda: load_connection(harness.broker.url()))) as sender:
-        SourceReader(settings, sender, Drain(1.0), status).run()
+        SourceReader(load_source(source), settings, sender, Drain(1.0), status).run()
 
     assert harness.broker.depth(harness.queue) == 65
     assert sum(pauses) == pytest.approx(2.0)

@@ -1,0 +1,92 @@
+"""MemoryBroker runs a source as `workers produce` does."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from itertools import count
+
+import pytest
+
+from rabbitmq_workers import BadMessageError, ConfigError, Publishing, UnroutableError
+from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers.handlers import sources
+
+
+def test_messages_and_batches_of_a_source_reach_the_handler_in_order() -> None:
+    booked: list[tuple[int, ...]] = []
+
+    def book(row: tuple[int, ...]) -> None:
+        booked.append(row)
+
+    def rows() -> Iterator[object]:
+        yield Publishing([1, 2], id="row-1")
+        yield []
+        yield [[3], [4]]
+
+    with MemoryBroker({"orders": book}) as broker:
+        broker.produce(rows, "orders")
+
+        assert booked == [(1, 2), (3,), (4,)]
+        assert broker.published("orders")[0].id == "row-1"
+
+
+def test_async_test_runs_a_source_for_an_async_handler() -> None:
+    booked: list[bytes] = []
+
+    async def book(body: bytes) -> None:
+        booked.append(body)
+
+    async def test() -> None:
+        async with MemoryBroker({"orders": book}) as broker:
+            await broker.produce_async(sources.three, "orders")
+            assert booked == [b"one", b"two", b"three"]
+
+    asyncio.run(test())
+
+
+@pytest.mark.parametrize(("limit", "expected"), [(3, [0]), (4, [0, 2])])
+def test_count_stops_an_endless_source_which_resumes_only_after_a_whole_list(
+    limit: int, expected: list[int]
+) -> None:
+    marked = []
+
+    def outbox() -> Iterator[list[str]]:
+        for first in count(0, 2):
+            yield [str(first), str(first + 1)]
+            marked.append(first)
+
+    with MemoryBroker() as broker:
+        broker.produce(outbox, "orders", count=limit)
+
+    assert len(broker.published("orders")) == limit
+    assert marked == expected
+
+
+def test_endless_source_without_a_count_fails_at_the_timeout() -> None:
+    with MemoryBroker(timeout=0.05) as broker, pytest.raises(TimeoutError, match="pass count"):
+        broker.produce(sources.polls, "orders")
+
+
+def test_error_of_a_source_is_raised_in_the_test_after_its_earlier_messages() -> None:
+    with MemoryBroker() as broker, pytest.raises(ValueError, match="row 201 is spoilt"):
+        broker.produce(sources.breaks_after_two_hundred, "orders")
+
+    assert len(broker.published("orders")) == 200
+
+
+@pytest.mark.parametrize(
+    ("source", "queue", "error", "text"),
+    [
+        (sources.yields_a_row, "orders", BadMessageError, "A yielded list is a batch"),
+        (sources.three, "order", UnroutableError, "'order' doesn't exist"),
+        (sources.nothing, "orders", ConfigError, "returned None"),
+        (sources.later, "orders", ConfigError, "is async"),
+        (sources.three(), "orders", ConfigError, "is of type generator"),
+    ],
+)
+def test_mistake_that_stops_the_real_producer_fails_the_test(
+    source: object, queue: str, error: type[Exception], text: str
+) -> None:
+    with MemoryBroker(queues=["orders"]) as broker, pytest.raises(error, match=text):
+        broker.produce(source, queue)  # type: ignore[arg-type]
