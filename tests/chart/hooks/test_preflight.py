@@ -35,9 +35,12 @@ def jobs(release: Release) -> list[Manifest]:
 
 @pytest.fixture
 def preflight(render: Render, tmp_path: Path) -> Preflight:
-    """Run the hook on a real RabbitMQ with `broker` values. Return its exit code and output."""
+    """Run the hook on a real RabbitMQ with `broker` values. Return its exit code and output.
 
-    def run(has_busybox: bool = False, **values: Any) -> tuple[int, str]:
+    `stop` is a program and a signal, which that program gets as soon as it starts.
+    """
+
+    def run(has_busybox: bool = False, stop: str = "", **values: Any) -> tuple[int, str]:
         release = render({"broker": values})
         (job,) = jobs(release)
         (spec,) = job.body["spec"]["template"]["spec"]["containers"]
@@ -53,6 +56,11 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
         if has_busybox:
             install_busybox(tmp_path / "settings/bin")
             path = f"{SETTINGS}/bin:{path}"
+        if stop:
+            program, signal = stop.split()
+            (tmp_path / "settings" / program).write_text(f"#!/bin/sh\nkill -{signal} $$\n")
+            (tmp_path / "settings" / program).chmod(0o755)
+            path = f"{SETTINGS}:{path}"
 
         settings = Mount(str(tmp_path / "settings"), SETTINGS)
         tmp = Mount(str(tmp_path / "tmp"), "/tmp", read_only=False)  # noqa: S108 - in the pod
@@ -226,6 +234,16 @@ def test_valid_configuration_passes_and_starts_no_shovel(
 def test_settings_of_a_mounted_plugin_pass_as_not_checked(preflight: Preflight) -> None:
     code, output = preflight(**PLUGIN_VOLUME, plugins=["mine"], extraConfig="mine.size = 1")
     assert (code, "the settings were not checked" in output) == (0, True), output
+
+
+@pytest.mark.needs("namespaces", "debian")
+@pytest.mark.parametrize(
+    "stop", ["rabbitmq-server KILL", "rabbitmq-server ABRT", "rabbitmq-plugins KILL"]
+)
+def test_check_that_does_not_run_to_its_end_is_refused(preflight: Preflight, stop: str) -> None:
+    code, output = preflight(stop=stop, extraConfig="heartbeat = 20")
+
+    assert (code, "RabbitMQ ended before it had checked" in output) == (1, True), output
 
 
 @pytest.mark.needs("namespaces", "debian")

@@ -3,7 +3,7 @@
 #
 # A full boot would start static shovels, which would empty live queues, so this runs only the first
 # phase of the boot. An error refuses the upgrade, unless something that only a broker's pod has
-# may explain the error.
+# may explain the error. So does a check that doesn't run to its end.
 settings=$(dirname "$0")
 cd "$(mktemp -d)" || exit
 export HOME=$PWD
@@ -28,10 +28,9 @@ copy_settings() {
   done
 }
 
-find_plugin_errors() {
+enable_plugins() {
   read -ra plugins < <(tr '[],.' ' ' <"$settings/enabled_plugins")
-  rabbitmq-plugins set --offline "${plugins[@]}" 2>&1 |
-    sed -n 's/^The following plugins were not found:/- broker.plugins: the image lacks/p'
+  rabbitmq-plugins set --offline "${plugins[@]}"
 }
 
 # Prints RabbitMQ's output from parsing the settings. Checks the shape of advanced.config first,
@@ -81,8 +80,11 @@ keep_printable() {
 
 copy_settings
 parse_settings >output 2>stderr
+grep -qE '^parsed: (ok|error)' output || unfinished=settings
+{ [[ $MAY_MOUNT_PLUGINS ]] || enable_plugins; } >plugin-output 2>&1 || unfinished=${unfinished:-plugins}
+
 errors=$(
-  [[ $MAY_MOUNT_PLUGINS ]] || find_plugin_errors
+  sed -n 's/^The following plugins were not found:/- broker.plugins: the image lacks/p' plugin-output
   find_setting_errors <output
   sed -n 's/^wrong shape$/- broker.advancedConfig: expected [{application, [{setting, value}]}]./p' output
 )
@@ -92,6 +94,10 @@ if [[ $errors ]]; then
   echo "preflight: upgrade refused; the brokers are unchanged"
   keep_printable <<<"$errors"
   echo "Correct the values, and upgrade again. If they are right, set broker.preflight.enabled to false."
+  exit 1
+elif [[ $unfinished ]]; then
+  echo "preflight: upgrade refused; RabbitMQ ended before it had checked the $unfinished"
+  echo "It probably ran out of memory. Raise reconciler.resources.limits.memory, and upgrade again."
   exit 1
 elif grep -q '^parsed: ok' output; then
   echo "preflight: RabbitMQ accepts the settings. Their variables and files were not checked"
