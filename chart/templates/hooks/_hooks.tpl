@@ -29,6 +29,21 @@ helm.sh/hook-output-log-policy: {{ .logs }}
 {{- end -}}
 
 {{/*
+The fields of a hook's Job that decide on retries. A failure is final, but an evicted pod is
+replaced. With this policy, exit code 0 completes the Job even in an eviction, so no hook may exit
+with 0 when it is stopped.
+*/}}
+{{- define "rabbitmq-workers.hookRetries" -}}
+backoffLimit: 0
+podFailurePolicy:
+  rules:
+    - action: Ignore
+      onPodConditions:
+        - type: DisruptionTarget
+          status: "True"
+{{- end -}}
+
+{{/*
 The name of a hook's Job or Pod. It changes with the rendered `spec`, and with the chart's version,
 which stands for the mounted code.
 Usage: dict "root" $ "suffix" "await" "spec" TEXT

@@ -68,7 +68,7 @@ Usage: dict "root" $ "events" EVENTS "service" NAME
   {{- $timeout = min $timeout 120 -}}
 {{- end -}}
 
-backoffLimit: 0
+{{ include "rabbitmq-workers.hookRetries" . }}
 activeDeadlineSeconds: {{ add $timeout 300 }}
 ttlSecondsAfterFinished: 3600
 template:

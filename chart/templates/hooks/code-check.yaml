@@ -53,7 +53,7 @@ metadata:
   {{- $metadata := dict "root" . "component" "code-check" "name" $name "annotations" $annotations }}
   {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
-  backoffLimit: 0
+  {{- include "rabbitmq-workers.hookRetries" . | nindent 2 }}
   {{- /*
   The Job must clean up after itself. Its name has a hash of the code, so once the code is fixed,
   Helm would never delete the old Job that failed or couldn't start.

@@ -57,7 +57,7 @@ spec:
 {{- define "rabbitmq-workers.guard.spec" -}}
 {{- $values := .root.facts.preHook -}}
 {{- $scope := dict "root" .root "component" "guard" "componentValues" $values -}}
-backoffLimit: 0
+{{ include "rabbitmq-workers.hookRetries" . }}
 activeDeadlineSeconds: {{ if .job.mayShrink }}3600{{ else }}300{{ end }}
 # Helm keeps a failed Job, and `kubectl apply` keeps all.
 ttlSecondsAfterFinished: 3600

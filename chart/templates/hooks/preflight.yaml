@@ -46,7 +46,7 @@ metadata:
   {{- $metadata := merge (dict "name" $jobName "annotations" $annotations) $scope }}
   {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
 spec:
-  backoffLimit: 0
+  {{- include "rabbitmq-workers.hookRetries" . | nindent 2 }}
   activeDeadlineSeconds: {{ int .Values.broker.preflight.timeoutSeconds }}
   ttlSecondsAfterFinished: 3600
   template:

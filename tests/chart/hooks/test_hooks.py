@@ -50,6 +50,19 @@ def test_each_action_runs_its_hooks_in_order(
 
 
 @pytest.mark.parametrize("sets", [OWN, SHARED])
+def test_evicted_pod_of_every_hook_is_replaced_but_a_failed_one_is_not(
+    render: Render, sets: str
+) -> None:
+    specs = [job.body["spec"] for job in render(load_values(sets=[sets])).of_kind("Job")]
+
+    evicted = {"type": "DisruptionTarget", "status": "True"}
+    policy = {"rules": [{"action": "Ignore", "onPodConditions": [evicted]}]}
+    assert len(specs) >= 4
+    for spec in specs:
+        assert (spec["backoffLimit"], spec.get("podFailurePolicy")) == (0, policy)
+
+
+@pytest.mark.parametrize("sets", [OWN, SHARED])
 def test_embedded_helm_as_in_flux_gets_no_log_policy(render: Render, sets: str) -> None:
     assert LOG_POLICY not in str(render(load_values(sets=[sets])))
 

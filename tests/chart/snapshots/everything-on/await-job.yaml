@@ -20,6 +20,12 @@ metadata:
 spec:
   activeDeadlineSeconds: 540
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions:
+          - status: 'True'
+            type: DisruptionTarget
   template:
     metadata:
       annotations:

@@ -19,6 +19,12 @@ metadata:
 spec:
   activeDeadlineSeconds: 1800
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions:
+          - status: 'True'
+            type: DisruptionTarget
   template:
     metadata:
       annotations:

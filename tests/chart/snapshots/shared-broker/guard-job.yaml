@@ -18,6 +18,12 @@ metadata:
 spec:
   activeDeadlineSeconds: 300
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions:
+          - status: 'True'
+            type: DisruptionTarget
   template:
     metadata:
       annotations:

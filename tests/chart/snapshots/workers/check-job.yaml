@@ -17,6 +17,12 @@ metadata:
 spec:
   activeDeadlineSeconds: 1800
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions:
+          - status: 'True'
+            type: DisruptionTarget
   template:
     metadata:
       annotations:

@@ -28,7 +28,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 
 def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
-    # Process 1 ignores SIGTERM unless it has a handler, and the next pod waits for this one to end.
+    # Unlike a hook, the reconciler has no end to reach, so being stopped is no failure.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     loop = Loop(Reconciler(settings))
