@@ -488,7 +488,7 @@ schedules: {}
 workerDefaults:
   # -- Whether to run the worker.
   enabled: true
-  # -- The number of pods, unless autoscaling is on.
+  # -- The number of pods, unless autoscaling is on or `kind` is Job.
   replicas: 1
   # -- Requests and limits. Unless you set a memory request, a worker requests as much memory as its
   # limit. If the worker inherits the default limit of 256Mi, or has no limit, it requests 64Mi. A
@@ -609,7 +609,7 @@ workerDefaults:
   # -- The queue to publish to. The chart creates this queue, except on an external broker.
   queue: test
   # -- A generator that yields the messages to publish, as module:function. The default yields Hello
-  # World messages. A generator that ends starts over, unless `kind` is Job.
+  # World messages. For a generator that ends, set `kind` to Job.
   source: sample_workers.producer:greetings
   # -- How many messages each pod publishes per second. 0 means as fast as the broker confirms them.
   rate: 1
@@ -617,6 +617,14 @@ workerDefaults:
   # again after each upgrade or rollback that changes its pods, such as any change of the code. So
   # disable the worker when its Job is done.
   kind: Deployment
+  # -- How many pods of a Job each run the whole source, at the same time. A Job ignores `replicas`,
+  # except that 0 runs no pod.
+  completions: 1
+  # -- How many pods of a Job may fail and be replaced before the Job fails. An evicted pod counts
+  # too. Each new pod starts the source from its beginning.
+  backoffLimit: 6
+  # -- (int) Seconds after which an unfinished Job is stopped and fails. If null, there is no limit.
+  activeDeadlineSeconds: null
   # -- How many published messages may be waiting for the broker's confirmation at once.
   maxUnconfirmed: 500
   # -- The largest message body, in bytes or as a quantity such as 16Mi. This must not exceed

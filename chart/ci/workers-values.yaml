@@ -130,6 +130,9 @@ workers:
       tag: 1.0.0
     queue: invoices
     source: backfill:invoices
+    completions: 2
+    backoffLimit: 3
+    activeDeadlineSeconds: 7200
     rate: 0
     serviceAccount:
       create: false

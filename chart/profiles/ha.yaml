@@ -28,7 +28,6 @@ workerDefaults:
       matchLabelKeys: [pod-template-hash]
 # These replicas override `workerDefaults.replicas`, so set your own numbers under the same keys.
 # An autoscaler ignores these replicas, so give an autoscaled worker `autoscaling.minReplicas: 2`.
-# A producer with `kind: Job` runs once for each replica, so give such a producer `replicas: 1`.
 producer:
   replicas: 2
 consumer:

@@ -86,7 +86,7 @@ def image(container: dict[str, Any]) -> tuple[str, str]:
 def test_each_component_runs_its_own_number_of_replicas(render: Render) -> None:
     own = {"producer": 2, "consumer": 120, "mails": 1, "backfill": 4, "legacy": 6, "broker": 7}
     release = render(each_with("replicas", {**own, "workerDefaults": 9}))
-    assert pod_counts(release) == own
+    assert pod_counts(release) == own | {"backfill": 1}  # A Job goes by its `completions`.
 
 
 @pytest.mark.parametrize(("shared", "own", "expected"), [(4, 0, 0), (4, None, 4), (0, None, 0)])
@@ -95,7 +95,8 @@ def test_zero_replicas_run_no_pod_and_null_inherits(
 ) -> None:
     given = {**dict.fromkeys(WORKERS, own), "workerDefaults": shared, "broker": None}
     release = render(each_with("replicas", given))
-    assert pod_counts(release) == {**dict.fromkeys(WORKERS, expected), "broker": 1}
+    others = {"backfill": min(expected, 1), "broker": 1}
+    assert pod_counts(release) == dict.fromkeys(WORKERS, expected) | others
 
 
 def test_autoscaled_worker_leaves_its_replicas_to_the_autoscaler(render: Render) -> None:

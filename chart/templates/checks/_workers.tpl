@@ -190,7 +190,7 @@ Usage: SCOPE
   {{- end }}
 {{- end -}}
 
-{{/* Reports a producer whose messages may be too large for the broker, or whose Job would never end. */}}
+{{/* Reports a producer whose messages may be too large for the broker, or whose kind doesn't fit. */}}
 {{- define "rabbitmq-workers.checks.producer" -}}
   {{- $body := include "rabbitmq-workers.bytes" .componentValues.maxBody | int64 }}
   {{- with .root.Values.broker }}
@@ -204,6 +204,13 @@ Usage: SCOPE
   {{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
     - {{ $.path }}.kind is Job, but {{ $.path }}.source is the sample producer, which never ends:
       use Deployment, or a finite source
+  {{- end }}
+
+  {{- range $key, $value := pick .overrides "completions" "backoffLimit" "activeDeadlineSeconds" }}
+    {{- if not (or $.isJob (kindIs "invalid" $value)) }}
+      - {{ $.path }}.{{ $key }} is set, but only a Job has that value. Set {{ $.path }}.kind to Job, or
+        remove {{ $key }}
+    {{- end }}
   {{- end }}
 {{- end -}}
 
@@ -253,7 +260,7 @@ would shrink to one pod and stay there.
   {{- if and .isJob (ne $scaling.type "none") }}
     - {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}, and a Job
       cannot autoscale. Set {{ $.path }}.autoscaling.type to none, and choose the number of pods
-      with {{ $.path }}.replicas
+      with {{ $.path }}.completions
   {{- else if and (eq $scaling.type "hpa") (not $scaling.hpa.metrics) (not $cpuRequest) }}
     - {{ $.path }}.autoscaling.type is hpa and scales on a percentage of
       {{ $.path }}.resources.requests.cpu, which is not set: set it, or

@@ -35,6 +35,13 @@
   {{- $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (dict "root" $ "key" $key)) -}}
 {{- end -}}
 
+{{- $jobs := list -}}
+{{- range .facts.workers -}}
+  {{- if .isJob -}}
+    {{- $jobs = append $jobs (include "rabbitmq-workers.worker.job" . | fromJson).name -}}
+  {{- end -}}
+{{- end -}}
+
 {{- /*
 Only the owner of an external broker can scrape it. So on a shared broker, the queue alerts use the
 counts that the reconciler exports.
@@ -55,6 +62,7 @@ counts that the reconciler exports.
       "workers" $workers
       "reconciler" $reconciler
       "cronJobs" (printf "namespace=%q,cronjob=~%q" $namespace (join "|" $cronJobs))
+      "jobs" (printf "namespace=%q,job_name=~%q" $namespace (join "|" $jobs))
       "firing" $firing
       "outage" (printf `ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",severity="critical",%s}` $firing)
       "replicas" (toString $replicas)
@@ -73,6 +81,7 @@ metrics are scraped, and `deliveries` that they include acknowledgements.
       "reconciler" $isReconcilerScraped
       "workers" .facts.frameworkWorkers
       "schedules" $cronJobs
+      "jobs" $jobs
       "constant workers" $absent -}}
 
 apiVersion: monitoring.coreos.com/v1

@@ -64,6 +64,9 @@ MQ_QUEUE: {{ first .queues | quote }}
 
 {{- if eq .role "producer" }}
 MQ_SOURCE: {{ quote $values.source }}
+{{- if not .isJob }}
+MQ_HINT_KIND: Deployment
+{{- end }}
 {{- else }}
 {{- $queues := dict }}
 {{- range .queues }}

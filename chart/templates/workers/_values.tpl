@@ -3,7 +3,7 @@
   {{- if eq . "consumer" -}}
     handler queues {{ include "rabbitmq-workers.worker.queueOptions" . | fromYaml | keys | sortAlpha | join " " }}
   {{- else -}}
-    queue source rate kind maxUnconfirmed maxBody
+    queue source rate kind completions backoffLimit activeDeadlineSeconds maxUnconfirmed maxBody
   {{- end -}}
 {{- end -}}
 

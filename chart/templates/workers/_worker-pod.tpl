@@ -22,7 +22,8 @@ metadata:
 spec:
   {{- include "rabbitmq-workers.podSpec" . | nindent 2 }}
   {{- if .isJob }}
-  restartPolicy: OnFailure
+  {{- /* With OnFailure, Kubernetes deletes the pod of a failed Job, and its log with it. */}}
+  restartPolicy: Never
   {{- end }}
   {{- $nativeSidecars := and .isJob (include "rabbitmq-workers.worker.nativeSidecars" .) }}
   {{- if or .hasFramework .usesOwnBroker .componentValues.extraInitContainers $nativeSidecars }}

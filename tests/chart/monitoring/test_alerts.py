@@ -36,7 +36,13 @@ VALUES: dict[str, dict[str, Any]] = {
             "framework": "none",
             "user": "app",
             "image": {"repository": "mine", "tag": "1"},
-        }
+        },
+        "import": {
+            "role": "producer",
+            "kind": "Job",
+            "source": "shop:rows",
+            "image": {"repository": "mine", "tag": "1"},
+        },
     },
     "schedules": {"digest": {"schedule": "@daily", "queue": "test"}},
     "monitoring": {
@@ -51,6 +57,8 @@ VALUES: dict[str, dict[str, Any]] = {
     },
 }
 MINUTES = 120
+IMPORT = "release-name-rabbitmq-workers-import-HASH"
+"""Stands for the name of the worker's Job, which ends with a hash of its pod."""
 BROKERS = ("b-0", "b-1", "b-2")
 
 
@@ -87,6 +95,15 @@ def cron_job(**metrics: str) -> Series:
     """Return kube-state-metrics' series for the CronJob. promtool's clock starts at Unix time 0."""
     labels = {"namespace": "default", "cronjob": "release-name-rabbitmq-workers-digest"}
     return {series(f"kube_cronjob_{name}", **labels): values for name, values in metrics.items()}
+
+
+def failed_job(name: str, condition: str) -> Series:
+    """Return kube-state-metrics' series for a Job whose condition Failed has this status."""
+    labels = {"namespace": "default", "job_name": name}
+    return {
+        series("kube_job_failed", **labels, condition=each): constant(int(each == condition))
+        for each in ("true", "false", "unknown")
+    }
 
 
 def holding(name: str, *, ready: int = 0, unacked: int = 0, others: int = 0) -> Series:
@@ -151,6 +168,9 @@ WELL: Series = {
     **worker("ready", constant(1)),
     **worker("ready", constant(1), "consumer"),
     **worker("blocked", constant(0)),
+    **worker("source_ended", constant(0)),
+    **failed_job(IMPORT, "false"),
+    **failed_job(IMPORT.replace("HASH", "all-0123abcd"), "true"),  # of another release
     **worker("published_total", growing(600)),
     **worker("confirmed_total", growing(600)),
     **worker("returned_total", constant(3)),
@@ -369,6 +389,11 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         },
         {"ConsumerSlow"},
     ),
+    "a source has ended in a Deployment": (
+        worker("source_ended", constant(1)),
+        {"ProducerSourceEnded"},
+    ),
+    "a Job has failed": (failed_job(IMPORT, "true"), {"ProducerJobFailed"}),
     "a CronJob can't create its Job": (
         cron_job(next_schedule_time=constant(5400)),
         {"PeriodicRunMissed"},
@@ -478,6 +503,8 @@ def query_alerts(
     (folder / "rules.yaml").write_text(yaml.safe_dump(groups))
     names = sorted({alert["alert"] for alert in metrics.alerts(release)})
     expected = [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in names]
+    for job in (job for job in release.of_kind("Job") if not job.is_hook):
+        given = {name.replace(IMPORT, job.name): values for name, values in given.items()}
     test = {
         "interval": "1m",
         "input_series": [{"series": name, "values": value} for name, value in given.items()],

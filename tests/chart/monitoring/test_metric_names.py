@@ -21,6 +21,7 @@ KUBE_STATE_METRICS = {
     "kube_cronjob_next_schedule_time": {"cronjob"},
     "kube_cronjob_status_last_schedule_time": {"cronjob"},
     "kube_cronjob_status_last_successful_time": {"cronjob"},
+    "kube_job_failed": {"job_name", "condition"},
 }
 PROMETHEUS = {"ALERTS": {"alertname", "alertstate", "severity", "release"}}
 
@@ -28,7 +29,9 @@ PROMETHEUS = {"ALERTS": {"alertname", "alertstate", "severity", "release"}}
 @pytest.fixture(scope="module")
 def watched() -> Release:
     schedules = {"digest": {"schedule": "@daily", "queue": "test"}}
-    return render(Chart.load(CHART), {"monitoring": EVERYTHING, "schedules": schedules})
+    workers = {"import": {"role": "producer", "kind": "Job", "source": "shop:rows"}}
+    values = {"monitoring": EVERYTHING, "schedules": schedules, "workers": workers}
+    return render(Chart.load(CHART), values)
 
 
 @pytest.fixture(scope="module")

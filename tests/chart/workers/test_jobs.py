@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
-from chartproof import Release
+import pytest
+
+from chartproof import Release, RenderOptions, load_values
+from chartproof.chart.values import merge
+from devcluster import CHART
+from tests.chart.support.pods import pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import pod_spec
@@ -20,10 +26,11 @@ def job(release: Release) -> Any:
 
 
 def test_job_producer_runs_to_completion_without_a_deployment(render: Render) -> None:
-    release = render({"producer": {**SOURCE, "replicas": 2}})
+    release = render({"producer": {**SOURCE, "completions": 2}})
     spec = job(release).body["spec"]
     assert (spec["completions"], spec["parallelism"]) == (2, 2)
-    assert spec["template"]["spec"]["restartPolicy"] == "OnFailure"
+    assert spec["template"]["spec"]["restartPolicy"] == "Never"
+    assert "podFailurePolicy" not in spec  # With one, exit code 0 on SIGTERM completes the Job.
     assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
 
 
@@ -70,10 +77,74 @@ def test_job_name_changes_with_its_pods(render: Render) -> None:
     assert one == same != other
 
 
-def test_job_name_changes_with_its_replicas(render: Render) -> None:
+def test_job_name_changes_with_its_completions(render: Render) -> None:
     """Kubernetes refuses to change the `completions` of an existing Job."""
-    one, two = (job(render({"producer": {**SOURCE, "replicas": count}})).name for count in (1, 2))
+    one, two = (
+        job(render({"producer": {**SOURCE, "completions": count}})).name for count in (1, 2)
+    )
     assert one != two
+
+
+def test_job_runs_once_under_the_ha_profile(render: Render) -> None:
+    values = load_values([CHART / "profiles/ha.yaml"], sets=["broker.auth.existingSecret=mine"])
+
+    spec = job(render(merge(values, {"producer": SOURCE}))).body["spec"]
+
+    assert (spec["completions"], spec["parallelism"]) == (1, 1)
+
+
+def test_limits_of_a_job_reach_it_without_running_it_again(render: Render) -> None:
+    limits = {"backoffLimit": 0, "activeDeadlineSeconds": 3_000_000}
+
+    default, limited = (job(render({"producer": SOURCE | own})) for own in ({}, limits))
+
+    assert [default.body["spec"].get(name) for name in limits] == [6, None]
+    assert {name: limited.body["spec"][name] for name in limits} == limits
+    assert limited.name == default.name
+
+
+@pytest.mark.parametrize("name", ["completions", "backoffLimit", "activeDeadlineSeconds"])
+def test_value_of_a_job_is_refused_for_a_deployment_unless_inherited(
+    render: Render, name: str
+) -> None:
+    [error] = refusals(render, {"producer": {name: 2}})
+
+    assert error.startswith(f"producer.{name} is set, but only a Job has that value")
+    assert render({"workerDefaults": {name: 2}}).get("Deployment", "producer")
+
+
+def test_only_a_producer_in_a_deployment_gets_the_hint_of_its_kind(render: Render) -> None:
+    release = render({"workers": {"import": {"role": "producer", **SOURCE}}})
+
+    hints = {
+        container["name"]: variable["value"]
+        for _, pod in pod_specs(release)
+        for container in pod["containers"]
+        for variable in container.get("env", [])
+        if variable["name"] == "MQ_HINT_KIND"
+    }
+    assert hints == {"producer": "Deployment"}
+
+
+@pytest.mark.parametrize(
+    ("own", "suffix", "completions"),
+    [({}, "ce6bef97", 1), ({"replicas": 2}, "cc094829", 2), ({"completions": 2}, "cc094829", 2)],
+)
+def test_job_of_chart_0_5_0_stays_until_its_pod_changes(
+    render: Render, own: dict[str, int], suffix: str, completions: int
+) -> None:
+    """That chart gave these names, which hash the pod. Its Jobs must not run a second time."""
+    name = f"release-name-rabbitmq-workers-producer-{suffix}"
+    live = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}}
+    options = RenderOptions(is_upgrade=True, objects=(json.dumps(live),))
+    producer = {**SOURCE, **own, "image": {"repository": "shop/import", "tag": "1"}}
+
+    kept = job(render({"producer": producer}, options))
+    changed = job(render({"producer": {**producer, "rate": 0}}, options))
+
+    assert (kept.name, kept.body["spec"]["completions"]) == (name, completions)
+    assert kept.body["spec"]["template"]["spec"]["restartPolicy"] == "OnFailure"
+    assert changed.body["spec"]["template"]["spec"]["restartPolicy"] == "Never"
 
 
 def test_workers_missing_alert_ignores_jobs(render: Render) -> None:

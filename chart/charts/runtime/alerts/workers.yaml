@@ -62,6 +62,20 @@
   severity: warning
   summary: The broker is rejecting messages
   description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
+- alert: ProducerSourceEnded
+  to: workers
+  expr: max by (worker) (workers_source_ended{$workers}) > 0
+  for: 0m
+  severity: warning
+  summary: A producer's source has ended
+  description: '{{ $labels.worker }} publishes nothing more, because its source has ended. To run a source once, use kind: Job.'
+- alert: ProducerJobFailed
+  to: jobs
+  expr: max by (job_name) (kube_job_failed{$jobs,condition="true"}) > 0
+  for: 0m
+  severity: warning
+  summary: A producer's Job has failed
+  description: 'The Job {{ $labels.job_name }} has failed, so some of its messages may not have been published.'
 - alert: ConsumerFails
   to: workers
   expr: |

@@ -43,6 +43,8 @@ spec:
             - workers
             - produce
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: test
             - name: MQ_SOURCE
@@ -143,6 +145,8 @@ spec:
             - workers
             - wait
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: test
             - name: MQ_SOURCE

@@ -402,6 +402,18 @@ spec:
             release: release-name
             severity: warning
             team: orders
+        - alert: ProducerSourceEnded
+          annotations:
+            description: '{{ $labels.worker }} publishes nothing more, because its source has ended. To run a source once, use kind: Job.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#producersourceended'
+            summary: 'A producer''s source has ended'
+          expr: 'max by (worker) (workers_source_ended{job="workers"}) > 0'
+          for: 0m
+          labels:
+            namespace: default
+            release: release-name
+            severity: warning
+            team: orders
         - alert: ConsumerFails
           annotations:
             description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'

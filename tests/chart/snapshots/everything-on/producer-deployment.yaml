@@ -59,6 +59,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: orders.urgent
             - name: MQ_SOURCE
@@ -166,6 +168,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: orders.urgent
             - name: MQ_SOURCE

@@ -42,6 +42,8 @@ spec:
             - workers
             - produce
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: orders.new
             - name: MQ_SOURCE
@@ -106,6 +108,8 @@ spec:
             - workers
             - wait
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: orders.new
             - name: MQ_SOURCE

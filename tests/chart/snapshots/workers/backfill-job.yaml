@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-b4dbedc7
+  name: release-name-rabbitmq-workers-backfill-cd61793d
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -12,8 +12,10 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 spec:
-  completions: 1
-  parallelism: 1
+  activeDeadlineSeconds: 7200
+  backoffLimit: 3
+  completions: 2
+  parallelism: 2
   template:
     metadata:
       annotations:
@@ -173,7 +175,7 @@ spec:
               mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
-      restartPolicy: OnFailure
+      restartPolicy: Never
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true

@@ -43,6 +43,8 @@ spec:
             - workers
             - produce
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: imports
             - name: MQ_SOURCE
@@ -166,6 +168,8 @@ spec:
             - workers
             - wait
           env:
+            - name: MQ_HINT_KIND
+              value: Deployment
             - name: MQ_QUEUE
               value: imports
             - name: MQ_SOURCE
