@@ -29,7 +29,7 @@ from tests.docs.conftest import REPOSITORY
 from tests.support import program
 from tests.support.commands import inline_code, shell_lines
 from tests.support.environments import python_with
-from tests.support.guide import File, check_page, follow, read_files, read_page, section, steps
+from tests.support.guide import check_page, follow, read_files, read_page, section
 from tests.support.servers import running
 from tests.support.tools import installed
 from tests.support.waiting import wait_until
@@ -206,44 +206,6 @@ def test_rpc_recipe_answers_both_kinds_of_client_and_retries_for_none_that_has_l
         assert worker.exit_code() == 0
 
     assert replies == dict.fromkeys([own, direct], b'{"cents":1999}')
-
-
-@pytest.mark.needs("broker")
-def test_outbox_marks_only_confirmed_rows(
-    shop_broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.chdir(tmp_path)
-    (outbox,) = steps(section(read_page("guides/workers/publishing.md"), "Sources"))
-    assert isinstance(outbox, File)
-    Path(outbox.name).write_text(outbox.text)
-    shop_broker.declare("orders")
-
-    def produce(count: int) -> None:
-        subprocess.run(
-            [program.WORKERS, "produce"],
-            env=program.environment(
-                MQ_URL=shop_broker.url(),
-                MQ_QUEUE="orders",
-                MQ_SOURCE="outbox:feed",
-                MQ_RATE=0,
-                MQ_COUNT=count,
-                MQ_HEALTH_PORT=0,
-            ),
-            check=True,
-            timeout=60,
-        )
-
-    with closing(sqlite3.connect("shop.db")) as shop:
-        shop.execute("create table outbox (id integer primary key, body text, sent default false)")
-        shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 502)
-        shop.commit()
-
-        produce(count=501)
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (500,)
-        produce(count=0)
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (502,)
-
-    assert shop_broker.depth("orders") == 503  # Row 501 was published twice.
 
 
 @pytest.mark.slow

@@ -1,0 +1,111 @@
+"""The guide "Run a batch" works as written. tests/cluster runs its Job."""
+
+from __future__ import annotations
+
+import sqlite3
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.chart.support.rendering import Render
+from tests.rabbitmq_workers.conftest import harness as harness
+from tests.support.guide import check_page, read_files, read_page, section
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import WorkerProcess
+
+PAGE = read_page("guides/workers/batches.md")
+FILES = read_files("guides/workers/batches.md")
+ROWS = 1200
+
+
+@pytest.fixture
+def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[sqlite3.Connection]:
+    """Write the page's files, and provide the database that they read."""
+    for name, text in FILES.items():
+        (tmp_path / name).write_text(text)
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path))
+    monkeypatch.chdir(tmp_path)
+
+    with closing(sqlite3.connect("shop.db", isolation_level=None)) as shop:
+        shop.execute("create table orders (id integer primary key, item text)")
+        shop.execute("create table outbox (id integer primary key, body text, sent default false)")
+        shop.execute("begin")
+        shop.executemany("insert into orders (item) values (?)", [["teapot"]] * ROWS)
+        shop.execute("commit")
+        yield shop
+
+
+def count_sent(shop: sqlite3.Connection) -> int:
+    return int(shop.execute("select count(*) from outbox where sent").fetchone()[0])
+
+
+def stop_at_first_confirm(producer: WorkerProcess) -> int:
+    producer.wait_for("confirmed")
+    return producer.stop()
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.usefixtures("shop")
+def test_command_publishes_every_row(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MQ_URL", harness.broker.url())
+    page = section(PAGE, "Run it on your machine")
+    page = page.replace("orders orders", f"orders {harness.queue}")
+
+    assert check_page(page.replace("queue=orders", f"queue={harness.queue}"), tmp_path) == [0]
+    assert harness.broker.depth(harness.queue) == ROWS
+
+
+@pytest.mark.usefixtures("shop")
+def test_test_of_the_source_passes() -> None:
+    command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "test_backfill.py"]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+
+    assert "1 passed" in result.stdout, result.stdout
+
+
+def test_values_make_a_job(render: Render) -> None:
+    release = render(yaml.safe_load(FILES["batch.yaml"]))
+
+    assert [job for job in release.of_kind("Job") if "-producer-" in job.name]
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.usefixtures("shop")
+@pytest.mark.parametrize(("module", "repeated"), [("backfill", 500), ("resuming", 0)])
+def test_second_run_after_a_stop_repeats_rows_unless_the_source_resumes(
+    harness: WorkerHarness, module: str, repeated: int
+) -> None:
+    source = f"{module}:orders"
+
+    assert stop_at_first_confirm(harness.start("produce", source=source, rate=0.001)) == 4
+    assert harness.start("produce", source=source).exit_code() == 0
+
+    ids = [properties.message_id for properties, _ in harness.fetch(harness.queue)]
+    assert set(ids) == {f"order-{row}" for row in range(1, ROWS + 1)}
+    assert len(ids) == ROWS + repeated
+
+
+@pytest.mark.needs("broker")
+def test_outbox_marks_only_confirmed_rows_and_waits_for_more(
+    harness: WorkerHarness, shop: sqlite3.Connection
+) -> None:
+    add_rows = "insert into outbox (body) select '{}' from orders limit ?"
+    shop.execute(add_rows, [502])
+
+    assert harness.start("produce", source="outbox:feed", count=501).exit_code() == 0
+    assert count_sent(shop) == 500
+
+    producer = harness.start("produce", source="outbox:feed", hint_kind="Deployment")
+    producer.until(lambda: count_sent(shop) == 502, "the rest")
+    shop.execute(add_rows, [1])
+    producer.until(lambda: count_sent(shop) == 503, "a later row")
+
+    assert producer.stop() == 0
+    assert harness.broker.depth(harness.queue) == 504  # Row 501 was published twice.
