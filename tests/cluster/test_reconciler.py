@@ -8,9 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from devcluster.engine import Cluster
 from tests.cluster.conftest import REPOSITORY
+from tests.cluster.support import batches
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import (
     BROKERS,
@@ -147,13 +149,23 @@ def test_upgrade_that_the_broker_refuses_is_rolled_back(without_workers: Upgrade
     assert client.in_reconciler("-m", "admin", "doctor")[0] == 0
 
 
-def test_upgrade_and_rollback_by_helm_3_change_the_brokers_users_and_policies(
-    without_workers: UpgradeClient,
+def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_finish_a_batch(
+    without_workers: UpgradeClient, tmp_path: Path
 ) -> None:
     client = UpgradeClient(without_workers.target, HELM3)
-    output = client.upgrade("users.app.password=two,queues.audit=null")
+    (tmp_path / "batch.yaml").write_text(yaml.safe_dump(batches.GATED_JOB))
+    output = client.upgrade(
+        "users.app.password=two,queues.audit=null", "-f", tmp_path / "batch.yaml"
+    )
     assert "policy chart:audit: deleted at" in output
     assert client.broker()["users"]["app"] == ["two"]
+
+    client.delete_pods(batches.wait_for_line(client, "at the gate"))
+    replacement = batches.wait_for_line(client, "at the gate")
+    client.kubectl("exec", replacement, "--container=batch", "--", "touch", batches.GATE)
+    batches.wait_for_job(client, "Complete")
+    assert batches.take_ids(client) == {"first": 2, "last": 1}
+
     client.helm("rollback", "--wait", "--timeout=10m")
     broker = client.broker()
     assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
