@@ -97,7 +97,8 @@ if [[ $errors ]]; then
   exit 1
 elif [[ $unfinished ]]; then
   echo "preflight: upgrade refused; RabbitMQ ended before it had checked the $unfinished"
-  echo "It probably ran out of memory. Raise reconciler.resources.limits.memory, and upgrade again."
+  [[ $unfinished == plugins ]] && tail -n 3 plugin-output | keep_printable
+  echo "The usual cause is a lack of memory. Raise reconciler.resources.limits.memory, and upgrade again."
   exit 1
 elif grep -q '^parsed: ok' output; then
   echo "preflight: RabbitMQ accepts the settings. Their variables and files were not checked"
