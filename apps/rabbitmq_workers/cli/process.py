@@ -59,7 +59,7 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
 
 def _buffer_output() -> None:
     """Undo PYTHONUNBUFFERED, under which a write to a full disk is cut short without an error."""
-    if isinstance(sys.stdout.buffer, RawIOBase):
+    if sys.stdout and isinstance(sys.stdout.buffer, RawIOBase):
         sys.stdout = TextIOWrapper(
             BufferedWriter(sys.stdout.buffer),
             sys.stdout.encoding,

@@ -8,7 +8,7 @@ from threading import Thread
 from time import monotonic, sleep
 
 from rabbitmq_workers.amqp.session import TICK
-from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.message import Body
 from rabbitmq_workers.produce.producer import Producer
 from rabbitmq_workers.runtime import health, loader
@@ -40,9 +40,10 @@ class ProducerProcess:
         # A daemon, so that a source that blocks can't hold up the exit.
         self._thread = Thread(target=self._read, name="source", daemon=True)
         self._has_failed = False
+        self._config_error: ConfigError | None = None
 
     def run(self, *, may_use_any_port: bool) -> Exit:
-        """Publish, and return the exit code. Raises ConfigError if the health port is taken."""
+        """Publish, and return the exit code. Raises ConfigError for the port or the source."""
         health.serve(
             self._settings.health_port,
             self._process.status,
@@ -58,21 +59,27 @@ class ProducerProcess:
             self._connection, self._producer, self._drain, self._metrics
         )
         code = supervisor.run()
+        # Ctrl-C may have ended the source's subprocess before this thread saw the signal.
+        has_source_ended = self._reader.has_source_ended and not self._drain.was_signalled
 
         self._drain.request()
         self._wait_for_source()
         self._reader.audit()
-        code = code or self._judge_source()
+        if self._config_error:
+            raise self._config_error
+        code = code or self._judge_source(has_source_ended)
 
-        would_start_over = self._settings.is_deployment and not self._settings.count
-        if would_start_over and self._reader.has_source_ended:
+        if has_source_ended and self._settings.is_deployment and not self._settings.count:
             self._idle_until_signal()
-        self._producer.progress.log_end(code, self._reader.has_source_ended)
+        self._producer.progress.log_end(code, has_source_ended)
         return code
 
     def _read(self) -> None:
         try:
             self._reader.run()
+        except ConfigError as error:
+            self._config_error = error
+            self._drain.request()
         except BadMessageError as error:
             self._fail(str(error))
         except BaseException as error:  # A SystemExit would end this thread silently.
@@ -84,6 +91,7 @@ class ProducerProcess:
         self._has_failed = True
         sequence = self._reader.sequence
         logs.event("source_failed", logging.ERROR, error, sequence=sequence, detail=reason)
+        self._drain.request()  # Don't wait for a connection that has nothing to publish.
 
     def _wait_for_source(self) -> None:
         """Let the code after the last `yield` finish, such as an outbox that marks its rows.
@@ -103,7 +111,15 @@ class ProducerProcess:
             logs.event("waiting_for_source", detail=detail)
             self._thread.join(seconds)
 
-    def _judge_source(self) -> Exit:
+        if self._thread.is_alive() and (seconds > 0 or self._reader.has_reached_count):
+            detail = (
+                "The source didn't reach its next yield in time, so it may not have recorded its"
+                " last messages. If its code is slow, raise MQ_SHUTDOWN_TIMEOUT. If the source was"
+                " waiting for more data, make it yield [] while it waits."
+            )
+            logs.event("source_cut_off", logging.WARNING, detail=detail)
+
+    def _judge_source(self, has_source_ended: bool) -> Exit:
         """Return the exit code of a producer whose connection has ended cleanly."""
         if self._has_failed:
             return Exit.FAILED
@@ -111,20 +127,12 @@ class ProducerProcess:
             return Exit.UNDRAINED
 
         is_rollout = self._settings.is_deployment and self._drain.was_signalled
-        if self._reader.has_source_ended or is_rollout:
+        if has_source_ended or is_rollout:
             return Exit.DRAINED
+        if self._reader.has_reached_count:
+            return Exit.UNDRAINED if self._thread.is_alive() else Exit.DRAINED
 
-        if not self._reader.has_reached_count:
-            detail = "The producer was stopped before its source had ended. Run it again."
-        elif self._thread.is_alive():
-            detail = (
-                "All messages of MQ_COUNT are confirmed, but the source's code after its last yield"
-                " was cut off. If that code is slow, raise MQ_SHUTDOWN_TIMEOUT. If the source was"
-                " waiting for more data, make it yield [] while it waits."
-            )
-        else:
-            return Exit.DRAINED
-
+        detail = "The producer was stopped before its source had ended. Run it again."
         logs.event("unfinished", logging.WARNING, detail=detail)
         return Exit.UNDRAINED
 

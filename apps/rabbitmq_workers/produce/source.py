@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Iterable
+from collections.abc import Callable, Generator, Iterable
 
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
 from rabbitmq_workers.errors import ConfigError
@@ -13,8 +13,8 @@ from rabbitmq_workers.runtime import loader
 VARIABLE = "MQ_SOURCE"
 
 
-def load_source(spec: str, origin: str = VARIABLE) -> Iterable[Body]:
-    """Import `module:function`, and call it. Raises ConfigError.
+def load_source(spec: str, origin: str = VARIABLE) -> Generator[Body]:
+    """Import `module:function`, and open it like `open_source`. Raises ConfigError.
 
     `origin` is the variable that names the source, or empty if the command line does.
     """
@@ -25,8 +25,12 @@ def load_source(spec: str, origin: str = VARIABLE) -> Iterable[Body]:
     return open_source(loader.find(origin, spec), spec, origin)
 
 
-def open_source(function: object, name: str, origin: str = "") -> Iterable[Body]:
-    """Call a source, and return what it yields. Raises ConfigError, which shows its `name`."""
+def open_source(function: object, name: str, origin: str = "") -> Generator[Body]:
+    """Check a source, and return what it yields. Raises ConfigError, which shows its `name`.
+
+    The function is called only for the first message, so all its code runs in the reader's thread.
+    Only the main thread can install a signal handler, which would hide a shutdown from us.
+    """
 
     def invalid(problem: str, advice: str) -> ConfigError:
         reason = f"The source{loader.defined_at(function)} {problem}. {advice}"
@@ -39,12 +43,13 @@ def open_source(function: object, name: str, origin: str = "") -> Iterable[Body]
     if mismatch := loader.describe_mismatch(function, arguments=0):
         raise invalid(mismatch, "Remove its parameters, or give them defaults.")
 
-    try:
-        items: object = function()
-    except (Exception, SystemExit) as error:
-        reason = f"The source raised {type(error).__name__}: {error}{loader.raised_at(error)}."
-        raise loader.config_error(origin, name, reason) from error
+    return _call(function, invalid)
 
+
+def _call(
+    function: Callable[[], object], invalid: Callable[[str, str], ConfigError]
+) -> Generator[Body]:
+    items = function()
     if items is None:
         raise invalid(
             "has already run, and returned None",
@@ -54,4 +59,4 @@ def open_source(function: object, name: str, origin: str = "") -> Iterable[Body]
         )
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
         raise invalid(f"returned {type(items).__name__}", "Use yield for each message instead.")
-    return items
+    yield from items

@@ -257,7 +257,7 @@ class MemoryBroker:
             ConfigError: The function is not a valid source.
             BadMessageError: The source yielded something that can't be published.
             PublishError: The queue doesn't exist.
-            TimeoutError: The source still yields after the broker's `timeout`.
+            TimeoutError: The source still runs after the broker's `timeout`.
 
         Example:
             ```python

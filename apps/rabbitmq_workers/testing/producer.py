@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from math import inf
+from threading import Timer
 
 from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.consume.runners.timeouts import Deadline
+from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.produce.reader import SourceReader
 from rabbitmq_workers.produce.source import open_source
 from rabbitmq_workers.runtime import loader
@@ -16,18 +20,27 @@ Source = Callable[[], Iterable[object]]
 
 
 def run_source(source: Source, queue: str, count: int, sender: Sender, timeout: float) -> None:
-    """Publish a source in this thread. Raises TimeoutError if it still yields after `timeout`."""
+    """Publish a source in this thread. Raises TimeoutError if it still runs after `timeout`."""
     name = loader.name(source)
     settings = ProducerSettings(queue=queue, count=count, rate=0)
     status = Status()
     status.connected = True
+    reader = SourceReader(open_source(source, name), settings, sender, Drain(0), status)
 
-    deadline = Drain(0, after=timeout)
-    reader = SourceReader(open_source(source, name), settings, sender, deadline, status)
-    reader.run()
+    deadline = Deadline()
+    timer = Timer(timeout, deadline.enforce, [inf])
 
-    if not (reader.has_source_ended or reader.has_reached_count):
+    def run(reader: SourceReader) -> None:
+        timer.start()
+        reader.run()
+
+    try:
+        deadline.limit(run, timeout)(reader)
+    except HandlerTimeout as interrupt:
         raise TimeoutError(
             f"The source {name!r} didn't end within {timeout:g} s. If the source is endless, pass"
-            " count to produce(). Otherwise, pass a higher timeout to MemoryBroker."
-        )
+            " count to produce(), and make the source yield [] while it waits. Otherwise, pass a"
+            " higher timeout to MemoryBroker."
+        ).with_traceback(interrupt.__traceback__) from None
+    finally:
+        timer.cancel()

@@ -167,7 +167,7 @@ def test_job_whose_pod_is_stopped_half_way_publishes_every_row(
 
 
 def test_source_that_raises_fails_helm_and_its_log_shows_why(shop: Shop, batch_values: str) -> None:
-    failing = "workers.batch.source=shop:spoilt,workers.batch.rate=0,workers.batch.backoffLimit=1"
+    failing = "workers.batch.source=shop:spoilt,workers.batch.rate=0,workerDefaults.backoffLimit=1"
 
     shop.upgrade(batch_values, f"--set={failing}", "--wait-for-jobs", code=1)
 
@@ -180,7 +180,7 @@ def test_source_that_raises_fails_helm_and_its_log_shows_why(shop: Shop, batch_v
 
 
 def test_source_that_ends_in_a_deployment_is_published_once(shop: Shop, batch_values: str) -> None:
-    own = "workers.batch.kind=Deployment,workers.batch.rate=0,workers.batch.backoffLimit=null"
+    own = "workers.batch.kind=Deployment,workers.batch.rate=0"
 
     shop.upgrade(batch_values, f"--set={own}")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import time
 from collections.abc import AsyncIterator, Iterator
 from itertools import count
@@ -157,3 +158,17 @@ def slow_outbox() -> Iterator[list[str]]:
 def yields_a_row() -> Iterator[list[object]]:
     """Yield a list that is meant as one message."""
     yield [1, "cat"]
+
+
+def returns_slowly() -> list[str]:
+    """Return a list in place of yielding, and only once a shutdown has cut the work short."""
+    publish("started", os.environ["MQ_QUEUE"])
+    while not is_shutting_down():
+        time.sleep(0.01)
+    return []
+
+
+def ends_at_a_signal() -> Iterator[str]:
+    """End before the main thread handles SIGINT, as if Ctrl-C had ended a subprocess."""
+    yield "one"
+    os.kill(os.getpid(), signal.SIGINT)

@@ -57,6 +57,34 @@ def test_batch_stopped_before_its_end_exits_with_4_and_says_so(
     assert producer.find("ended", exit="undrained", confirmed=confirmed, source_ended=False)
 
 
+def test_source_that_ends_in_the_moment_of_a_signal_exits_with_4(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="sources:ends_at_a_signal")
+
+    assert producer.exit_code() == 4
+    assert producer.find("ended", source_ended=False)
+
+
+def test_function_that_returns_its_messages_is_stopped_like_a_generator(
+    harness: WorkerHarness,
+) -> None:
+    producer = harness.start("produce", source="sources:returns_slowly")
+    producer.until(lambda: harness.broker.depth(harness.queue), "its start")
+
+    assert producer.stop() == 4
+
+
+@pytest.mark.parametrize(
+    ("source", "code", "text"), [("no_database", 1, "raise OSError"), ("text", 2, "returned str")]
+)
+def test_function_that_fails_before_its_first_message_exits_even_without_a_broker(
+    harness: WorkerHarness, source: str, code: int, text: str
+) -> None:
+    producer = harness.start("produce", source=f"sources:{source}", url="amqp://u:p@127.0.0.1:1")
+
+    assert producer.exit_code() == code
+    assert text in str(producer.lines)
+
+
 def test_function_that_publishes_by_itself_succeeds_only_if_it_ends(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -98,8 +126,19 @@ def test_code_that_outlasts_the_shutdown_timeout_at_the_count_exits_with_4(
     producer = harness.start("produce", 3600, **variables)
 
     assert producer.exit_code() == 4
-    assert "yield []" in producer.wait_for("unfinished")["detail"]
+    assert "yield []" in producer.wait_for("source_cut_off")["detail"]
     assert not noted.exists()
+
+
+def test_code_that_outlasts_the_shutdown_timeout_in_a_rollout_gets_a_warning(
+    harness: WorkerHarness,
+) -> None:
+    variables = {"source": "sources:slow_outbox", "hint_kind": "Deployment", "shutdown_timeout": 3}
+    producer = harness.start("produce", 3600, rate=0.001, **variables)
+    producer.wait_for("confirmed")
+
+    assert producer.stop() == 0
+    assert producer.find("source_cut_off", level="warning")
 
 
 def test_source_that_ends_in_a_deployment_keeps_its_process_ready_and_warns(

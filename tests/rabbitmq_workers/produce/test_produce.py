@@ -258,15 +258,11 @@ def test_source_without_signature_is_called_without_arguments() -> None:
             " function publishes by itself, add `yield from ()` at its end, and set the producer's"
             " kind to Job in the chart's values. Otherwise, use yield for each message.",
         ),
-        (
-            "sources:no_database",
-            'The source raised OSError: no database (sources.py: raise OSError("no database")).',
-        ),
     ],
 )
 def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        load_source(spec)
+        list(load_source(spec))
     assert with_source_line(caught.value) == f"Can't load MQ_SOURCE={spec}. {problem}"
 
 

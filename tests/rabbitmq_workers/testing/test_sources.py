@@ -10,6 +10,7 @@ import pytest
 
 from rabbitmq_workers import BadMessageError, ConfigError, Publishing, UnroutableError
 from rabbitmq_workers.testing import MemoryBroker
+from rabbitmq_workers.testing.producer import Source
 from tests.rabbitmq_workers.handlers import sources
 
 
@@ -63,9 +64,14 @@ def test_count_stops_an_endless_source_which_resumes_only_after_a_whole_list(
     assert marked == expected
 
 
-def test_endless_source_without_a_count_fails_at_the_timeout() -> None:
+@pytest.mark.parametrize(("source", "limit"), [(sources.polls, 0), (sources.until_shutdown, 1)])
+def test_source_that_never_ends_or_never_yields_again_fails_at_the_timeout(
+    source: Source, limit: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sources, "is_shutting_down", lambda: False)
+
     with MemoryBroker(timeout=0.05) as broker, pytest.raises(TimeoutError, match="pass count"):
-        broker.produce(sources.polls, "orders")
+        broker.produce(source, "orders", count=limit)
 
 
 def test_error_of_a_source_is_raised_in_the_test_after_its_earlier_messages() -> None:
