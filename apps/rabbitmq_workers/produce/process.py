@@ -132,7 +132,7 @@ class ProducerProcess:
         if self._reader.has_reached_count:
             return Exit.UNDRAINED if self._thread.is_alive() else Exit.DRAINED
 
-        detail = "The producer was stopped before its source had ended. Run it again."
+        detail = "The producer was stopped before it had seen its source end. Run it again."
         logs.event("unfinished", logging.WARNING, detail=detail)
         return Exit.UNDRAINED
 
