@@ -5,6 +5,7 @@ apimachinery's pkg/util/validation.
 """
 
 import re
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -63,17 +64,18 @@ _DATA_KEY = _NameFormat(
     "letters, digits, '-', '_' and '.'",
 )
 _PORT_NAME = _dns_label(15)
+_PATH_SEGMENT = _NameFormat(re.compile(r"[^/%]+"), sys.maxsize, "any characters but '/' and '%'")
 
 # A limit of 52 leaves room for the suffix that a controller adds to the name: a hash in a label of
 # a StatefulSet's pods, or a timestamp in the name of a CronJob's Jobs.
 _FORMAT_BY_KIND = {
     "Service": _SERVICE,
     "Namespace": _dns_label(),
-    "StatefulSet": _dns_subdomain(52),
+    "StatefulSet": _dns_label(52),
     "CronJob": _dns_subdomain(52),
     "Job": _dns_subdomain(63),
+    **dict.fromkeys(("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"), _PATH_SEGMENT),
 }
-_KINDS_WITH_ANY_NAME = {"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"}
 
 
 def without_checksum(name: str) -> str:
@@ -91,9 +93,8 @@ def is_label_value(value: Any) -> bool:
 
 def invalid_names(manifest: Manifest) -> Iterator[InvalidName]:
     """Yield an object's invalid names, labels and keys."""
-    if manifest.name and manifest.kind not in _KINDS_WITH_ANY_NAME:
-        name_format = _FORMAT_BY_KIND.get(manifest.kind, _dns_subdomain())
-        yield from name_format.check(("metadata", "name"), "the name", manifest.name)
+    if manifest.name:
+        yield from _check_object_name(manifest.kind, manifest.name)
 
     yield from _check_metadata(manifest, ("metadata",))
 
@@ -119,6 +120,11 @@ def invalid_pod_names(pod: Pod) -> Iterator[InvalidName]:
 
     for at, volume in each(pod.owner.body, *pod.spec, "volumes"):
         yield from _check_item_name(at, volume, "the volume", _dns_label())
+
+
+def _check_object_name(kind: str, name: str) -> Iterator[InvalidName]:
+    name_format = _FORMAT_BY_KIND.get(kind, _dns_subdomain())
+    return name_format.check(("metadata", "name"), "the name", name)
 
 
 def _check_metadata(manifest: Manifest, path: FieldPath) -> Iterator[InvalidName]:

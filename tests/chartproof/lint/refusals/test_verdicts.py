@@ -12,6 +12,7 @@ from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, Row, write_ta
 
 VALIDATING = (
     "custom-resource-fits-its-crd",
+    "name-fits-its-limits",
     "object-fits-its-schema",
     "object-is-valid",
     "pod-is-valid",

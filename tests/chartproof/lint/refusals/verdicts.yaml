@@ -25,6 +25,14 @@
     - livenessProbe: {grpc: {port: 80}, httpGet: null}
     - lifecycle: {preStop: {sleep: {seconds: 1}}}
     - volumeMounts: [{name: data, mountPath: /a, subPath: a..b/..c}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: 1m}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: 1000m}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: 1024Ki}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: requests.ephemeral-storage, divisor: "0"}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.hugepages-2Mi, divisor: 1}}}]
+    - env: [{name: A, valueFrom: {secretKeyRef: {name: a.b, key: .A_b-c}}}]
+    - envFrom: [{secretRef: {name: a.b-}}]
+    - readinessProbe: {httpGet: {port: 80, httpHeaders: [{name: X-Api-2, value: ""}]}}
   refused:
     - {image: ""}
     - {image: null}
@@ -72,6 +80,21 @@
     - volumeMounts: [{name: data, mountPath: /a, subPath: a/../b}]
     - volumeMounts: [{name: data, mountPath: /a, subPath: a, subPathExpr: b}]
     - volumeMounts: [{name: data, mountPath: /a, mountPropagation: Shared}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limit.cpu}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.example.com/gpu}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: ""}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: 1Mi}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 1m}}}]
+    - env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 2Mi}}}]
+    - env: [{name: A, valueFrom: {fieldRef: {fieldPath: ""}}}]
+    - env: [{name: A, valueFrom: {fieldRef: {apiVersion: apps/v1, fieldPath: metadata.name}}}]
+    - env: [{name: A, valueFrom: {secretKeyRef: {name: a, key: a/b}}}]
+    - envFrom: [{secretRef: {name: My_Secret}}]
+    - envFrom: [{configMapRef: {name: My_Settings}}]
+    - envFrom: [{prefix: A=, configMapRef: {name: a}}]
+    - readinessProbe: {httpGet: {port: 80, httpHeaders: [{name: "Host:", value: a}]}}
+    - securityContext: {procMount: unmasked}
+    - resizePolicy: [{resourceName: cpu, restartPolicy: Never}]
 - name: pod
   object: *deployment
   at: [spec, template, spec]
@@ -80,6 +103,15 @@
     - initContainers: [{name: a, image: a, restartPolicy: Always, startupProbe: {grpc: {port: 1}}}]
     - tolerations: [{operator: Exists}, {key: a, effect: NoExecute, tolerationSeconds: 0}]
     - volumes: [{name: a, secret: {secretName: a, defaultMode: 0777}}]
+    - {subdomain: a-b, runtimeClassName: a.b, nodeName: a.b}
+    - volumes: [{name: a, downwardAPI: {items: [{path: a, fieldRef: {fieldPath: metadata.labels}}]}}]
+    - volumes: [{name: a, downwardAPI: {items: [{path: a, resourceFieldRef: {containerName: web, resource: limits.cpu}}]}}]
+    - volumes: [{name: a, hostPath: {path: /a..b}}, {name: b, nfs: {server: a, path: /}}]
+    - tolerations: [{key: example.com/A_b, value: A_b.c}]
+    - securityContext: {supplementalGroups: [0], sysctls: [{name: net.ipv4.conf/eth0.1, value: "1"}]}
+    - dnsConfig: {nameservers: [192.0.2.1, "fd00::1"], options: [{name: ndots}]}
+    - hostAliases: [{ip: 192.0.2.1, hostnames: [a.example.com]}]
+    - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname}]}}
   refused:
     - {containers: []}
     - {restartPolicy: Never}
@@ -112,6 +144,32 @@
     - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: ""}]}}
     - topologySpreadConstraints: [{maxSkew: 0, topologyKey: a, whenUnsatisfiable: DoNotSchedule}]
     - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: Never}]
+    - {subdomain: a.b}
+    - {runtimeClassName: gVisor}
+    - {nodeName: Node_1}
+    - os: {name: Linux}
+    - {hostPID: true, shareProcessNamespace: true}
+    - volumes: [{name: a, downwardAPI: {items: [{path: a, fieldRef: {fieldPath: status.podIP}}]}}]
+    - volumes: [{name: a, downwardAPI: {items: [{path: a, resourceFieldRef: {resource: limits.cpu}}]}}]
+    - volumes: [{name: a, downwardAPI: {defaultMode: 644}}]
+    - volumes: [{name: a, hostPath: {path: /a/../b}}]
+    - volumes: [{name: a, nfs: {server: "", path: /}}]
+    - volumes: [{name: a, nfs: {server: a, path: data}}]
+    - volumes: [{name: a, csi: {driver: ""}}]
+    - volumes: [{name: a, projected: {sources: [{secret: {name: a}, configMap: {name: a}}]}}]
+    - volumes: [{name: a, projected: {sources: [{secret: {}}]}}]
+    - tolerations: [{key: a=b, operator: Exists}]
+    - tolerations: [{key: a, value: "b:NoSchedule"}]
+    - securityContext: {supplementalGroups: [-1]}
+    - securityContext: {sysctls: [{name: net.core.somaxconn=1, value: "1"}]}
+    - dnsConfig: {nameservers: [dns.example.com]}
+    - dnsConfig: {options: [{value: "1"}]}
+    - hostAliases: [{ip: 192.0.2.1, hostnames: [My_Host]}]
+    - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a/b/c}]}}
+    - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {matchLabels: {a: b c}}}]}}
+    - affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a b, operator: Exists}]}}]}}
+    - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: ScheduleAnyway, minDomains: 2}]
+    - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: honor}]
 - name: deployment
   object: *deployment
   at: [spec]
@@ -134,11 +192,28 @@
   at: [spec]
   accepted:
     - updateStrategy: {type: OnDelete}
+    - {serviceName: db-main}
   refused:
     - {podManagementPolicy: Ordered}
     - updateStrategy: {type: OnDelete, rollingUpdate: {partition: 0}}
     - persistentVolumeClaimRetentionPolicy: {whenDeleted: Keep}
     - volumeClaimTemplates: [{metadata: {name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8GB}}}}]
+    - {serviceName: db.main}
+    - ordinals: {start: -1}
+- name: statefulset-name
+  object: {<<: *deployment, kind: StatefulSet}
+  at: [metadata]
+  accepted:
+    - {name: 1-db-main}
+  refused:
+    - {name: db.main}
+- name: deployment-name
+  object: *deployment
+  at: [metadata]
+  accepted:
+    - {name: db.main}
+  refused:
+    - {name: db_main}
 - name: daemonset
   object: {<<: *deployment, kind: DaemonSet}
   at: [spec]
@@ -158,11 +233,15 @@
   at: [spec]
   accepted:
     - {backoffLimit: 0, activeDeadlineSeconds: 5}
+    - {completionMode: Indexed, completions: 2}
   refused:
     - template: *template
     - {backoffLimit: -1}
     - {completionMode: indexed}
     - podFailurePolicy: {rules: []}
+    - {completionMode: Indexed, parallelism: 2}
+    - {backoffLimitPerIndex: 1}
+    - {podReplacementPolicy: Never}
 - name: cronjob
   object: {apiVersion: batch/v1, kind: CronJob, spec: {schedule: "@daily", jobTemplate: {spec: *job}}}
   at: [spec]
@@ -225,6 +304,7 @@
   accepted:
     - rules: [{host: "*.example.com", http: {paths: [{pathType: ImplementationSpecific, backend: *backend}]}}]
     - rules: [{host: ""}]
+    - {ingressClassName: a.b}
   refused:
     - {defaultBackend: null}
     - defaultBackend: {}
@@ -239,6 +319,9 @@
     - rules: [{http: {paths: [{pathType: Exact, backend: *backend}]}}]
     - rules: [{http: {paths: [{path: /, pathType: prefix, backend: *backend}]}}]
     - tls: [{hosts: [Example.com]}]
+    - {ingressClassName: Nginx}
+    - defaultBackend: {service: {name: a.b, port: {number: 80}}}
+    - tls: [{secretName: "*.example.com"}]
 - name: ingress-class
   object: {apiVersion: networking.k8s.io/v1, kind: Ingress, spec: {ingressClassName: a, defaultBackend: *backend}}
   at: [metadata]
@@ -310,11 +393,14 @@
   at: [spec]
   accepted:
     - {storageClassName: "", volumeMode: Block}
+    - {storageClassName: a.b}
   refused:
     - {accessModes: []}
     - {accessModes: [RWO]}
     - {resources: {}}
     - resources: {requests: {storage: 0}}
+    - {storageClassName: Fast_SSD}
+    - {accessModes: [ReadWriteOncePod, ReadWriteOnce]}
 - name: secret
   object: {apiVersion: v1, kind: Secret}
   at: []
@@ -333,6 +419,13 @@
   refused:
     - rules: [{resources: [pods], verbs: [get]}]
     - rules: [{apiGroups: [""], resources: [pods], verbs: []}]
+- name: role-name
+  object: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole}
+  at: [metadata]
+  accepted:
+    - {name: "Shop:read_only"}
+  refused:
+    - {name: shop/reader}
 - name: binding
   object:
     apiVersion: rbac.authorization.k8s.io/v1
@@ -341,9 +434,13 @@
   at: []
   accepted:
     - subjects: [{kind: ServiceAccount, name: a, namespace: a}]
+    - subjects: [{kind: User, name: "A@example.com", apiGroup: rbac.authorization.k8s.io}]
   refused:
     - subjects: [{kind: ServiceAccount, name: a}]
     - roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: view}
+    - subjects: [{kind: ServiceAccount, name: a, namespace: a, apiGroup: rbac.authorization.k8s.io}]
+    - subjects: [{kind: ServiceAccount, name: "system:a", namespace: a}]
+    - roleRef: {apiGroup: rbac.authorization.k8s.io/v1, kind: ClusterRole, name: view}
 - name: custom-spec
   object: &widget {apiVersion: verdicts.example.com/v1, kind: Widget, spec: {size: 1}}
   at: [spec]

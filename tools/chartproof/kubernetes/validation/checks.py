@@ -20,6 +20,7 @@ DNS_SUBDOMAIN = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0
 # Python's `ipaddress` refuses, such as leading zeros.
 IP = r"((\d+\.){3}\d+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*)"
 _LABEL_VALUE = re.compile(r"(?:[A-Za-z0-9](?:[-.\w]{0,61}[A-Za-z0-9])?)?", re.ASCII)
+_LABEL_CHARACTERS = "at most 63 letters, digits, '-', '_' and '.'"
 _PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])?")
 
 
@@ -28,12 +29,17 @@ def is_integer(value: Any) -> bool:
     return type(value) is int
 
 
+def _items(node: Node, field: str) -> list[Any]:
+    """Return the items of a list, or any other value as the only item."""
+    found = node.get(field)
+    return found if isinstance(found, list) else [found]
+
+
 def one_of(field: str, *allowed: str) -> Check:
     """The field, or each item of it, is unset or has one of these values."""
 
     def check(node: Node) -> Iterator[Violation]:
-        found = node.get(field)
-        for value in found if isinstance(found, list) else [found]:
+        for value in _items(node, field):
             if isinstance(value, str) and value and value not in allowed:
                 same_letters = (name for name in allowed if name.lower() == value.lower())
                 hint = next(same_letters, None) or nearest(value, allowed)
@@ -43,15 +49,15 @@ def one_of(field: str, *allowed: str) -> Check:
 
 
 def between(field: str, low: int, high: int = MAX_INT32, *, zero_is_unset: bool = False) -> Check:
-    """The field is unset or in this range."""
+    """The field, or each item of it, is unset or in this range."""
     expected = f"at least {low}" if high == MAX_INT32 else f"{low} to {high}"
 
     def check(node: Node) -> Iterator[Violation]:
-        value = node.get(field)
-        if not is_integer(value) or (zero_is_unset and value == 0):
-            return
-        if value < low or (value > high and high != MAX_INT32):
-            yield node.violation(field, f"is {value}; expected {expected}")
+        for value in _items(node, field):
+            if not is_integer(value) or (zero_is_unset and value == 0):
+                continue
+            if value < low or (value > high and high != MAX_INT32):
+                yield node.violation(field, f"is {value}; expected {expected}")
 
     return check
 
@@ -93,12 +99,32 @@ def matches(field: str, pattern: str, expected: str) -> Check:
     """The field, or each item of it, is unset or matches the pattern."""
 
     def check(node: Node) -> Iterator[Violation]:
-        found = node.get(field)
-        for value in found if isinstance(found, list) else [found]:
+        for value in _items(node, field):
             if isinstance(value, str) and value and not re.fullmatch(pattern, value, re.DOTALL):
                 yield node.violation(field, f"is {value!r}; expected {expected}")
 
     return check
+
+
+def dns_label(field: str) -> Check:
+    """The field is unset, or is a name without dots."""
+    return matches(field, DNS_LABEL, "at most 63 lower case letters, digits and '-'")
+
+
+def dns_subdomain(field: str) -> Check:
+    """The field, or each item of it, is unset or is a name such as most objects have."""
+    return matches(field, DNS_SUBDOMAIN, "lower case letters, digits, '-' and '.'")
+
+
+def label_key(field: str) -> Check:
+    """The field is unset, or is valid as the key of a label."""
+    pattern = rf"({DNS_SUBDOMAIN}/)?{_LABEL_VALUE.pattern}(?<!/)"
+    return matches(field, f"(?a){pattern}", "a label's key, such as zone or example.com/zone")
+
+
+def label_value(field: str) -> Check:
+    """The field is valid as the value of a label."""
+    return matches(field, f"(?a){_LABEL_VALUE.pattern}", _LABEL_CHARACTERS)
 
 
 def label_values(field: str) -> Check:
@@ -107,10 +133,8 @@ def label_values(field: str) -> Check:
     def check(node: Node) -> Iterator[Violation]:
         for key, value in fields(node.value, field).items():
             if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
-                expected = "at most 63 letters, digits, '-', '_' and '.'"
-                yield Violation(
-                    (*node.path, field, key), f"{key} is {value!r}; expected {expected}"
-                )
+                problem = f"{key} is {value!r}; expected {_LABEL_CHARACTERS}"
+                yield Violation((*node.path, field, key), problem)
 
     return check
 

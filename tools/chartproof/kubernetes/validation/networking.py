@@ -4,9 +4,10 @@ from collections.abc import Iterator
 
 from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import (
-    DNS_LABEL,
     DNS_SUBDOMAIN,
     IP,
+    dns_label,
+    dns_subdomain,
     exactly_one,
     forbidden,
     label_values,
@@ -130,13 +131,13 @@ CHECKS: Checks = {
         port("port"),
         port("nodePort", zero_is_unset=True),  # The node port range varies by cluster.
         port_or_name("targetPort", zero_is_unset=True),
-        matches("name", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
+        dns_label("name"),
         PROTOCOL,
     ],
     "networking.Ingress": [_has_one_class],
-    "networking.IngressSpec": [_has_rules_or_default],
+    "networking.IngressSpec": [_has_rules_or_default, dns_subdomain("ingressClassName")],
     "networking.IngressRule": [matches("host", _RULE_HOST, _HOST_NAME)],
-    "networking.IngressTLS": [matches("hosts", _HOST, _HOST_NAME)],
+    "networking.IngressTLS": [matches("hosts", _HOST, _HOST_NAME), dns_subdomain("secretName")],
     "networking.HTTPIngressRuleValue": [required("paths")],
     "networking.HTTPIngressPath": [
         one_of("pathType", "Exact", "Prefix", "ImplementationSpecific"),
@@ -146,6 +147,7 @@ CHECKS: Checks = {
     "networking.IngressBackend": [exactly_one("service", "resource")],
     "networking.IngressServiceBackend": [
         required("name"),
+        dns_label("name"),
         _backend_has_one_port,
         port("port.number", zero_is_unset=True),
         port_name("port.name"),

@@ -6,7 +6,15 @@ Sources: pkg/apis/{core,rbac}/validation, and apimachinery's pkg/api/validation.
 from collections.abc import Iterator
 
 from chartproof.kubernetes.schemas import Violation
-from chartproof.kubernetes.validation.checks import forbidden, one_of, required, when
+from chartproof.kubernetes.validation.checks import (
+    dns_subdomain,
+    forbidden,
+    label_key,
+    label_values,
+    one_of,
+    required,
+    when,
+)
 from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.paths import each, fields
 
@@ -79,6 +87,12 @@ def _secret_has_the_keys_of_its_type(node: Node) -> Iterator[Violation]:
             yield node.violation("type", f"is {node.get('type')}, which needs the key {key}")
 
 
+def _single_pod_mode_stands_alone(node: Node) -> Iterator[Violation]:
+    modes = node.get("accessModes")
+    if isinstance(modes, list) and 0 < modes.count("ReadWriteOncePod") < len(modes):
+        yield node.violation("accessModes", "has ReadWriteOncePod and another mode; keep only one")
+
+
 def _service_accounts_have_namespaces(node: Node) -> Iterator[Violation]:
     for path, subject in each(node.value, "subjects"):
         if subject.get("kind") == "ServiceAccount" and not subject.get("namespace"):
@@ -88,7 +102,9 @@ def _service_accounts_have_namespaces(node: Node) -> Iterator[Violation]:
 CHECKS: Checks = {
     "meta.ObjectMeta": [_object_has_a_name, _annotations_fit],
     "apiextensions.CustomResourceDefinition": [_crd_is_named_after_its_resource],
+    "meta.LabelSelector": [label_values("matchLabels")],
     "meta.LabelSelectorRequirement": [
+        label_key("key"),
         one_of("operator", "In", "NotIn", "Exists", "DoesNotExist"),
         when("operator", ("In", "NotIn"), required("values")),
         when("operator", ("Exists", "DoesNotExist"), forbidden("values", "with this operator")),
@@ -97,6 +113,8 @@ CHECKS: Checks = {
         required("accessModes"),
         one_of("accessModes", "ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"),
         one_of("volumeMode", "Filesystem", "Block"),
+        dns_subdomain("storageClassName"),
+        _single_pod_mode_stands_alone,
     ],
     "core.ConfigMap": [_data_fits, _keys_differ],
     "core.Secret": [_data_fits, _secret_has_the_keys_of_its_type],
@@ -104,8 +122,17 @@ CHECKS: Checks = {
         required("verbs"),
         when("nonResourceURLs", (None,), required("apiGroups", "resources")),
     ],
-    "rbac.Subject": [required("name"), one_of("kind", "ServiceAccount", "User", "Group")],
-    "rbac.RoleRef": [required("name")],
+    "rbac.Subject": [
+        required("name"),
+        one_of("kind", "ServiceAccount", "User", "Group"),
+        when(
+            "kind",
+            ("ServiceAccount",),
+            dns_subdomain("name"),
+            forbidden("apiGroup", "for a ServiceAccount"),
+        ),
+    ],
+    "rbac.RoleRef": [required("name"), one_of("apiGroup", "rbac.authorization.k8s.io")],
     "rbac.RoleBinding": [one_of("roleRef.kind", "Role", "ClusterRole")],
     "rbac.ClusterRoleBinding": [
         one_of("roleRef.kind", "ClusterRole"),

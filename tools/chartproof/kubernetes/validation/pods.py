@@ -4,14 +4,17 @@ from collections.abc import Iterator
 
 from chartproof.kubernetes.schemas import Violation
 from chartproof.kubernetes.validation.checks import (
-    DNS_LABEL,
     DNS_SUBDOMAIN,
     IP,
     at_most_one,
     between,
+    dns_label,
+    dns_subdomain,
     exactly_one,
     forbidden,
     is_integer,
+    label_key,
+    label_value,
     label_values,
     matches,
     not_negative,
@@ -27,15 +30,21 @@ from chartproof.kubernetes.validation.nodes import Check, Checks, Node
 from chartproof.paths import each
 
 PROTOCOL = one_of("protocol", "TCP", "UDP", "SCTP")
-_NAME = "lower case letters, digits, '-' and '.'"
 _ENV_FIELDS = (
     r"metadata\.(name|namespace|uid|(labels|annotations)\['.+'\])"
     r"|spec\.(nodeName|serviceAccountName|host)|status\.(host|pod)IPs?"
 )
+_FILE_FIELDS = r"metadata\.(name|namespace|uid|(labels|annotations)(\['.+'\])?)"
+_RESOURCE_FIELDS = r"(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.*)"
+_SYSCTL_WORD = r"[a-z0-9]([-_a-z0-9]*[a-z0-9])?"
 
 
 def _relative_path(field: str) -> Check:
     return matches(field, r"(?!/)(?!(.*/)?\.\.(/|\Z)).*", "a relative path without '..'")
+
+
+def _variable_name(field: str) -> Check:
+    return matches(field, r"[ -<>-~]+", "printable ASCII without '='")
 
 
 def _file_mode(field: str) -> Check:
@@ -90,17 +99,36 @@ def _port_name_has_a_letter(node: Node) -> Iterator[Violation]:
         yield from port_name("name")(node)
 
 
+def _resource_file_names_its_container(node: Node) -> Iterator[Violation]:
+    if node.has("resourceFieldRef"):
+        yield from required("resourceFieldRef.containerName")(node)
+
+
+def _shares_processes_once(node: Node) -> Iterator[Violation]:
+    if node.get("hostPID") is True and node.get("shareProcessNamespace") is True:
+        yield node.violation("shareProcessNamespace", "is not allowed with hostPID; remove it")
+
+
 def _toleration_without_key_matches_all(node: Node) -> Iterator[Violation]:
     if not node.has("key") and node.get("operator") != "Exists":
         yield node.violation("", "has no key, so it needs operator: Exists")
 
 
-_IDS = not_negative("runAsUser", "runAsGroup", "fsGroup")
+_IDS = not_negative("runAsUser", "runAsGroup", "fsGroup", "supplementalGroups")
 _PROFILE = [
     one_of("type", "RuntimeDefault", "Localhost", "Unconfined"),
     when("type", ("Localhost",), required("localhostProfile")),
 ]
-_KEY_SELECTOR = [required("name", "key"), matches("name", DNS_SUBDOMAIN, _NAME)]
+_KEY_SELECTOR = [
+    required("name", "key"),
+    dns_subdomain("name"),
+    matches("key", r"[-._a-zA-Z0-9]+", "letters, digits, '-', '_' and '.'"),
+]
+# The API server checks this name as a prefix, which may end in a dash.
+_ENV_SOURCE = [
+    required("name"),
+    matches("name", f"{DNS_SUBDOMAIN}-*", "lower case letters, digits, '-' and '.'"),
+]
 
 CHECKS: Checks = {
     "core.PodSpec": [
@@ -112,17 +140,25 @@ CHECKS: Checks = {
         when("hostNetwork", (True,), _host_ports_equal_container_ports),
         one_of("preemptionPolicy", "PreemptLowerPriority", "Never"),
         between("activeDeadlineSeconds", 1),
-        matches("serviceAccountName", DNS_SUBDOMAIN, _NAME),
-        matches("priorityClassName", DNS_SUBDOMAIN, _NAME),
-        matches("hostname", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
+        dns_subdomain("serviceAccountName"),
+        dns_subdomain("priorityClassName"),
+        dns_subdomain("runtimeClassName"),
+        dns_subdomain("nodeName"),
+        dns_label("hostname"),
+        dns_label("subdomain"),
+        one_of("os.name", "linux", "windows"),
+        _shares_processes_once,
     ],
-    "core.HostAlias": [matches("ip", IP, "an IP address")],
+    "core.HostAlias": [matches("ip", IP, "an IP address"), dns_subdomain("hostnames")],
+    "core.PodDNSConfig": [matches("nameservers", IP, "an IP address")],
+    "core.PodDNSConfigOption": [required("name")],
     "core.Container": [
         required("name", "image"),
         one_of("imagePullPolicy", "Always", "IfNotPresent", "Never"),
         one_of("terminationMessagePolicy", "File", "FallbackToLogsOnError"),
         _init_container_has_no_probes,
     ],
+    "core.ContainerResizePolicy": [one_of("restartPolicy", "NotRequired", "RestartContainer")],
     "core.ContainerPort": [
         port("containerPort"),
         port("hostPort", zero_is_unset=True),
@@ -131,16 +167,21 @@ CHECKS: Checks = {
     ],
     "core.EnvVar": [
         required("name"),
-        matches("name", r"[ -<>-~]+", "printable ASCII without '='"),
+        _variable_name("name"),
         at_most_one("value", "valueFrom"),
     ],
     "core.EnvVarSource": [
         one_source(),
         matches("fieldRef.fieldPath", _ENV_FIELDS, "a field such as metadata.name or status.podIP"),
     ],
-    "core.EnvFromSource": [one_source(besides=("prefix",))],
-    "core.ConfigMapEnvSource": [required("name")],
-    "core.SecretEnvSource": [required("name")],
+    "core.EnvFromSource": [one_source(besides=("prefix",)), _variable_name("prefix")],
+    "core.ObjectFieldSelector": [required("fieldPath"), one_of("apiVersion", "v1")],
+    "core.ResourceFieldSelector": [
+        required("resource"),
+        matches("resource", _RESOURCE_FIELDS, "a resource such as limits.cpu or requests.memory"),
+    ],
+    "core.ConfigMapEnvSource": _ENV_SOURCE,
+    "core.SecretEnvSource": _ENV_SOURCE,
     "core.ConfigMapKeySelector": _KEY_SELECTOR,
     "core.SecretKeySelector": _KEY_SELECTOR,
     "core.Probe": [
@@ -156,10 +197,18 @@ CHECKS: Checks = {
         required("port"),
         one_of("scheme", "HTTP", "HTTPS"),
     ],
+    "core.HTTPHeader": [matches("name", r"[-A-Za-z0-9]+", "letters, digits and '-'")],
     "core.TCPSocketAction": [port_or_name("port"), required("port")],
     "core.GRPCAction": [port("port")],
-    "core.SecurityContext": [_IDS, _privileged_may_escalate],
+    "core.SecurityContext": [
+        _IDS,
+        _privileged_may_escalate,
+        one_of("procMount", "Default", "Unmasked"),
+    ],
     "core.PodSecurityContext": [_IDS, one_of("fsGroupChangePolicy", "OnRootMismatch", "Always")],
+    "core.Sysctl": [
+        matches("name", rf"({_SYSCTL_WORD}[./])*{_SYSCTL_WORD}", "a name such as kernel.shmmax")
+    ],
     "core.SeccompProfile": _PROFILE,
     "core.AppArmorProfile": _PROFILE,
     "core.VolumeMount": [
@@ -174,9 +223,19 @@ CHECKS: Checks = {
     "core.ConfigMapVolumeSource": [required("name"), _file_mode("defaultMode")],
     "core.SecretVolumeSource": [required("secretName"), _file_mode("defaultMode")],
     "core.ProjectedVolumeSource": [_file_mode("defaultMode")],
+    "core.VolumeProjection": [one_source(is_required=False)],
+    "core.ConfigMapProjection": [required("name")],
+    "core.SecretProjection": [required("name")],
+    "core.DownwardAPIVolumeSource": [_file_mode("defaultMode")],
+    "core.CSIVolumeSource": [required("driver")],
+    "core.NFSVolumeSource": [
+        required("server", "path"),
+        matches("path", "/.*", "a path that starts with '/'"),
+    ],
     "core.PersistentVolumeClaimVolumeSource": [required("claimName")],
     "core.HostPathVolumeSource": [
         required("path"),
+        matches("path", r"(?!(.*/)?\.\.(/|\Z)).*", "a path without '..'"),
         one_of(
             "type",
             "DirectoryOrCreate",
@@ -192,6 +251,8 @@ CHECKS: Checks = {
     "core.DownwardAPIVolumeFile": [
         _relative_path("path"),
         exactly_one("fieldRef", "resourceFieldRef"),
+        matches("fieldRef.fieldPath", _FILE_FIELDS, "a field such as metadata.labels"),
+        _resource_file_names_its_container,
     ],
     "core.ServiceAccountTokenProjection": [between("expirationSeconds", 600)],
     "core.Toleration": [
@@ -204,19 +265,27 @@ CHECKS: Checks = {
             forbidden("tolerationSeconds", "without effect: NoExecute"),
         ),
         _toleration_without_key_matches_all,
+        label_key("key"),
+        when("operator", (None, "Equal"), label_value("value")),
     ],
     "core.NodeSelector": [required("nodeSelectorTerms")],
     "core.NodeSelectorRequirement": [
+        label_key("key"),
         one_of("operator", "In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"),
         when("operator", ("In", "NotIn", "Gt", "Lt"), required("values")),
         when("operator", ("Exists", "DoesNotExist"), forbidden("values", "with this operator")),
     ],
     "core.PreferredSchedulingTerm": [between("weight", 1, 100)],
     "core.WeightedPodAffinityTerm": [between("weight", 1, 100)],
-    "core.PodAffinityTerm": [required("topologyKey")],
+    "core.PodAffinityTerm": [required("topologyKey"), label_key("topologyKey")],
     "core.TopologySpreadConstraint": [
         between("maxSkew", 1),
         required("topologyKey", "whenUnsatisfiable"),
         one_of("whenUnsatisfiable", "DoNotSchedule", "ScheduleAnyway"),
+        when(
+            "whenUnsatisfiable", ("ScheduleAnyway",), forbidden("minDomains", "with ScheduleAnyway")
+        ),
+        one_of("nodeAffinityPolicy", "Honor", "Ignore"),
+        one_of("nodeTaintsPolicy", "Honor", "Ignore"),
     ],
 }

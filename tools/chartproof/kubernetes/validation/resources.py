@@ -12,6 +12,8 @@ from chartproof.kubernetes.validation.nodes import Checks, Node
 from chartproof.paths import fields
 
 _STANDARD = ("cpu", "memory", "ephemeral-storage")
+_CPU_DIVISORS = ("1m", "1")
+_SIZE_DIVISORS = ("1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei")
 
 
 def _quantity_parses(node: Node) -> Iterator[Violation]:
@@ -65,6 +67,13 @@ def _thousandths(value: Any) -> int | None:
     return None if parsed is None else math.ceil(parsed * Decimal(1000))
 
 
+def _divisor_is_a_unit(node: Node) -> Iterator[Violation]:
+    units = _CPU_DIVISORS if str(node.get("resource")).endswith(".cpu") else _SIZE_DIVISORS
+    divisor = quantity(node.get("divisor"))
+    if divisor and divisor not in map(quantity, units):
+        yield node.violation("divisor", f"is {node.get('divisor')}; expected {' or '.join(units)}")
+
+
 def _storage_is_positive(node: Node) -> Iterator[Violation]:
     field = "resources.requests.storage"
     size = quantity(node.get(field))
@@ -77,5 +86,6 @@ def _storage_is_positive(node: Node) -> Iterator[Violation]:
 CHECKS: Checks = {
     "api.Quantity": [_quantity_parses],
     "core.ResourceRequirements": [_resources_are_known_and_not_negative, _requests_fit_limits],
+    "core.ResourceFieldSelector": [_divisor_is_a_unit],
     "core.PersistentVolumeClaimSpec": [_storage_is_positive],
 }

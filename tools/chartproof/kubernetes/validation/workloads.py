@@ -11,6 +11,7 @@ from chartproof.kubernetes.validation.checks import (
     at_most_one,
     between,
     count_or_percent,
+    dns_label,
     forbidden,
     is_integer,
     not_above,
@@ -44,6 +45,11 @@ def _pods_can_finish(node: Node) -> Iterator[Violation]:
         yield node.violation(
             _RESTART_POLICY, "must be OnFailure or Never in a Job; Always is the default"
         )
+
+
+def _indexes_are_counted(node: Node) -> Iterator[Violation]:
+    if node.has("parallelism"):  # Otherwise `completions` has the default 1.
+        yield from required("completions")(node)
 
 
 def _selector_is_not_empty(node: Node) -> Iterator[Violation]:
@@ -122,6 +128,8 @@ CHECKS: Checks = {
     "apps.StatefulSetSpec": [
         *_CONTROLLER,
         one_of("podManagementPolicy", "OrderedReady", "Parallel"),
+        dns_label("serviceName"),
+        not_negative("ordinals.start"),
     ],
     "apps.StatefulSetUpdateStrategy": [
         one_of("type", "RollingUpdate", "OnDelete", "Recreate"),
@@ -142,6 +150,13 @@ CHECKS: Checks = {
         not_negative("parallelism", "completions", "backoffLimit"),
         not_negative("activeDeadlineSeconds", "ttlSecondsAfterFinished"),
         one_of("completionMode", "NonIndexed", "Indexed"),
+        when("completionMode", ("Indexed",), _indexes_are_counted),
+        when(
+            "completionMode",
+            (None, "NonIndexed"),
+            forbidden("backoffLimitPerIndex", "without completionMode: Indexed"),
+        ),
+        one_of("podReplacementPolicy", "Failed", "TerminatingOrFailed"),
         when(
             _RESTART_POLICY,
             ("OnFailure",),

@@ -1,7 +1,8 @@
 """Names, labels and keys are valid, even with a long release name.
 
 Most names can have 253 characters. Services and label values are limited to 63. StatefulSets and
-CronJobs are limited to 52, because their names get a suffix and go into a label.
+CronJobs are limited to 52, because their names get a suffix and go into a label. A StatefulSet's
+name becomes the host name of its pods, so it can't contain a dot.
 
 The rule also renders the first and the largest case with a 53-character release name, the longest
 that Helm allows. If names no longer fit, or collide after truncation, the chart gets one note.
