@@ -203,24 +203,6 @@ def test_missing_sub_path_is_an_error_if_misspelled_or_opened(
     assert severities("mount-names-a-volume", config_map("app.conf", "") + user) == [expected]
 
 
-@pytest.mark.parametrize(
-    ("prefix", "name", "expected"),
-    [
-        ("ceph", "mon-keyring", "warning"),
-        ("ceph", "ceph-kye-1", "error"),
-        ("ceph", "release-name-keyring", "error"),
-        ("release-name", "mon-keyring", "error"),
-    ],
-)
-def test_missing_object_is_a_warning_if_the_chart_uses_fixed_names(
-    prefix: str, name: str, expected: str
-) -> None:
-    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s-key-%d}\n---\n"
-    secrets = "".join(secret % (prefix, number) for number in range(5))
-    user = pod(f"{{containers: [{{name: a, envFrom: [{{secretRef: {{name: {name}}}}}]}}]}}")
-    assert severities("reference-names-an-object", secrets + user) == [expected]
-
-
 @pytest.mark.parametrize(("component", "expected"), [("kube-scheduler", []), ("web", ["error"])])
 def test_selector_for_cluster_component_needs_no_target(
     component: str, expected: list[str]
@@ -230,7 +212,7 @@ def test_selector_for_cluster_component_needs_no_target(
         "apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {name: a}\n"
         f"spec: {{selector: {{matchLabels: {{component: {component}}}}}}}"
     )
-    assert severities("service-selects-pods", service) == expected
+    assert severities("service-selects-pods", service + pod("{containers: []}")) == expected
     assert severities("monitor-finds-its-targets", service + monitor) == expected
 
 
@@ -252,7 +234,7 @@ def test_missing_pod_dns_is_a_warning_only_if_it_may_be_needed(
     assert severities(rule, service + config_map("a", text) + stateful_set) == [expected]
 
 
-@pytest.mark.parametrize(("volume", "expected"), [("data", []), ("other", ["error"])])
+@pytest.mark.parametrize(("volume", "expected"), [("data", []), ("other", ["warning"])])
 def test_volume_that_a_claim_template_replaces_needs_no_claim(
     volume: str, expected: list[str]
 ) -> None:
@@ -275,7 +257,7 @@ def test_missing_secret_is_a_warning_if_the_release_may_create_it(verb: str, exp
     assert severities("reference-names-an-object", user + role) == [expected]
 
 
-@pytest.mark.parametrize(("name", "expected"), [("db", []), ("web", ["error"])])
+@pytest.mark.parametrize(("name", "expected"), [("db", []), ("web", ["warning"])])
 def test_monitor_may_select_the_pods_of_an_operator(name: str, expected: list[str]) -> None:
     cluster = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: db}\n---\n"
     monitor = (

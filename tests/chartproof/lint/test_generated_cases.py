@@ -145,7 +145,7 @@ def test_switch_that_needs_an_undocumented_value_is_reported(tmp_path: Path, bod
 @pytest.mark.parametrize(
     ("body", "severity"),
     [
-        (pod('envFrom: [{secretRef: {name: {{ .Values.b | default "typo" }} }}]'), "warning"),
+        (pod('envFrom: [{configMapRef: {name: {{ .Values.b | default "typo" }} }}]'), "warning"),
         (config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'), "warning"),
         (pod("env: [{value: {{ .Values.b | quote }} }]"), "warning"),
         (when("not .Values.b", CRASH), "error"),
@@ -433,7 +433,10 @@ def test_pull_secrets_that_break_the_yaml_are_an_error(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("line", "rules"),
     [
-        ("secretName: {{ tpl (.secretName | toString) $ }}", ["text-is-filled-in"]),
+        (
+            "secretName: {{ tpl (.secretName | toString) $ }}",
+            ["object-is-valid", "text-is-filled-in"],
+        ),
         ("{{ if .secretName }}secretName: {{ .secretName | toString }}{{ end }}", []),
         ("secretName: {{ .secretName | quote }}", []),
         # These fail without a Secret, which must not hide the misspelled key.

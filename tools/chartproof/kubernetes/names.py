@@ -86,6 +86,11 @@ def without_checksum(name: str) -> str:
     return _FINAL_CHECKSUM.sub("", name)
 
 
+def is_object_name(kind: str, name: str) -> bool:
+    """Return whether Kubernetes accepts a name for an object of this kind."""
+    return not any(_check_object_name(kind, name))
+
+
 def is_label_value(value: Any) -> bool:
     """Return whether Kubernetes accepts a value for a label."""
     return isinstance(value, str) and not any(_LABEL_VALUE.check((), "the label", value))

@@ -108,6 +108,16 @@ def pods_in(release: Release, namespace: str) -> list[Pod]:
     return [pod for pod in pods(release) if pod.owner.namespace == namespace]
 
 
+def chart_runs_pods(release: Release, manifest: Manifest) -> bool:
+    """Return whether the chart or subchart of an object renders any pod, apart from hooks.
+
+    Some charts render none until their user sets a value, for example to accept a license.
+    """
+    templates = manifest.source.partition("/templates/")[0] + "/templates/"
+    owners = (pod.owner for pod in pods(release))
+    return any(owner.source.startswith(templates) and not owner.is_hook for owner in owners)
+
+
 def unmatched(selector: Mapping[str, Any], labels: Mapping[str, Any]) -> list[str]:
     """Return the keys of `selector` that are missing or different in `labels`."""
     return [label for label, wanted in selector.items() if labels.get(label) != wanted]

@@ -4,10 +4,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.operators import operator_resource_for
-from chartproof.kubernetes.pods import pods_in
+from chartproof.kubernetes.pods import chart_runs_pods, pods_in
 from chartproof.kubernetes.rbac import may_create_pods
 from chartproof.lint.findings import Severity
 from chartproof.paths import fields
@@ -21,18 +22,18 @@ class Miss:
     severity: Severity
 
 
-def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) -> Miss:
-    """Explain why the closest pod in `namespace` doesn't match a selector.
+def nearest_miss(release: Release, owner: Manifest, selector: Mapping[str, Any]) -> Miss:
+    """Explain why the closest pod in the namespace of `owner` doesn't match its selector.
 
-    The miss is an error, unless the release or an operator may create the pods at runtime and no
-    label looks misspelled. Then it is a note.
+    The miss is an error if a label looks misspelled. Otherwise it is a note if the release or an
+    operator may create the pods at runtime, and a warning if the chart renders no pod at all.
     """
     labels = fields(selector, "matchLabels")
-    severity = Severity.NOTE if may_create_pods(release) else Severity.ERROR
-    candidates = pods_in(release, namespace)
+    severity = Severity.NOTE if may_create_pods(release) else missing_pods_severity(release, owner)
+    candidates = pods_in(release, owner.namespace)
     closest = min(candidates, key=lambda pod: len(pod.lacks(labels)), default=None)
     if not closest:
-        reason = f"there are no pods in namespace {namespace}"
+        reason = f"there are no pods in namespace {owner.namespace}"
         return _operator_miss(release, labels, labels) or Miss(reason, severity)
 
     workload = f"{closest.owner.kind}/{closest.owner.name}"
@@ -56,6 +57,11 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
     if similar and label in closest.labels:
         return miss
     return _operator_miss(release, labels, missing) or miss
+
+
+def missing_pods_severity(release: Release, owner: Manifest) -> Severity:
+    """Rate an object whose pods are missing. A chart without any pod may be waiting for a value."""
+    return Severity.ERROR if chart_runs_pods(release, owner) else Severity.WARNING
 
 
 def _operator_miss(

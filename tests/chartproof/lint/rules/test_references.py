@@ -24,7 +24,7 @@ def test_reference_to_missing_object_is_reported() -> None:
         (72, "Pod/elsewhere", "spec.containers[main].envFrom[0].configMapRef.name"),
         (79, "Pod/fields", "spec.serviceAccountName"),
         (80, "Pod/fields", "spec.priorityClassName"),
-        (82, "Pod/fields", "spec.imagePullSecrets[registry].name"),
+        (82, "Pod/fields", "spec.imagePullSecrets[release-name-registry].name"),
         (89, "Pod/fields", "spec.volumes[data].persistentVolumeClaim.claimName"),
         (98, "Ingress/web", "spec.tls[0].secretName"),
         (106, "Ingress/web", "spec.rules[0].http.paths[0].backend.service.name"),
@@ -179,7 +179,7 @@ def test_name_is_traced_to_the_value_that_changes_it(
 ) -> None:
     (finding,) = check_secret_reference(name, values)
     if origin is None:
-        assert finding.severity is Severity.ERROR
+        assert finding.message.startswith("the chart renders no Secret")
     else:
         assert finding.severity is Severity.NOTE
         assert f"comes from the values ({origin})" in finding.message
@@ -213,9 +213,10 @@ def test_built_in_cluster_role_need_not_be_rendered(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "severity"), [("cluster-monitoring-view", "note"), ("shop-reader", "error")]
+    ("name", "severity"),
+    [("cluster-monitoring-view", "note"), ("shop-reader", "warning"), ("release-name-a", "error")],
 )
-def test_missing_cluster_role_is_an_error_if_it_is_named_after_the_chart(
+def test_missing_cluster_role_is_a_note_unless_it_is_named_after_the_chart_or_release(
     name: str, severity: str
 ) -> None:
     (finding,) = found_in(OBJECT_RULE, BINDING.replace("NAME", name))
@@ -352,20 +353,20 @@ kind: KIND
 metadata: {METADATA}
 """
 OPERATOR_NOTE = [("note", "Secret db-app may be created by the operator of KIND db")]
-MISSING_ERROR = [("error", "the chart renders no Secret 'db-app'")]
+NOT_RENDERED = [("note", "the chart renders no Secret 'db-app'")]
 
 
 @pytest.mark.parametrize(
     ("api", "kind", "metadata", "reported"),
     [
         ("postgresql.cnpg.io/v1", "Cluster", "name: db", OPERATOR_NOTE),
-        ("postgresql.cnpg.io/v1", "Cluster", "name: dbx", MISSING_ERROR),
-        ("postgresql.cnpg.io/v1", "Cluster", "generateName: db", MISSING_ERROR),
+        ("postgresql.cnpg.io/v1", "Cluster", "name: dbx", NOT_RENDERED),
+        ("postgresql.cnpg.io/v1", "Cluster", "generateName: db", NOT_RENDERED),
         ("monitoring.coreos.com/v1", "Prometheus", "name: db", OPERATOR_NOTE),
-        ("monitoring.coreos.com/v1", "ServiceMonitor", "name: db", MISSING_ERROR),
-        ("apps/v1", "Deployment", "name: db", MISSING_ERROR),
-        ("extensions/v1beta1", "Ingress", "name: db", MISSING_ERROR),
-        ("app/v1", "Deployment", "name: db", MISSING_ERROR),
+        ("monitoring.coreos.com/v1", "ServiceMonitor", "name: db", NOT_RENDERED),
+        ("apps/v1", "Deployment", "name: db", NOT_RENDERED),
+        ("extensions/v1beta1", "Ingress", "name: db", NOT_RENDERED),
+        ("app/v1", "Deployment", "name: db", NOT_RENDERED),
     ],
 )
 def test_name_with_custom_resource_prefix_may_come_from_operator(
@@ -395,8 +396,8 @@ def test_secret_in_custom_resource_spec_may_come_from_operator(
         .replace("KIND", "Source")
         .replace("METADATA", "name: vault")
     )
-    custom += f"spec: {{{spec}}}\n"
-    ((reported, _),) = check_secret("login", custom)
+    custom += f"spec: {{{spec}}}\n".replace("login", "release-name-login")
+    ((reported, _),) = check_secret("release-name-login", custom)
     assert reported == severity
 
 

@@ -429,7 +429,8 @@ spec: {selector: {matchLabels: LABELS}}
     ("labels", "pods", "severity"),
     [
         ("{cnpg.io/cluster: db}", "", "note"),
-        ("{cnpg.io/cluster: other}", "", "error"),
+        ("{cnpg.io/cluster: other}", "", "warning"),
+        ("{cnpg.io/cluster: other}", "{app: web}", "error"),
         ("{operator.prometheus.io/name: db}", "{app.kubernetes.io/name: web}", "note"),
         ("{app: db, role: primary}", "{app: web}", "note"),
         ("{app: db-web, tier: other}", "{app: db-web}", "error"),

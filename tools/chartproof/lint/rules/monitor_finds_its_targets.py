@@ -3,6 +3,8 @@
 A monitor that matches nothing produces no error and no metrics. A ServiceMonitor matches the
 Service's labels, not its pods' labels, and refers to the port by name, not number. The rule skips
 monitors that watch Kubernetes itself, only other namespaces, or what an operator creates.
+
+A PodMonitor gets only a warning if the chart renders no pod at all.
 """
 
 from collections.abc import Iterator, Sequence
@@ -14,8 +16,11 @@ from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, 
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
-from chartproof.lint.findings import Finding
+from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.nearest_pods import missing_pods_severity
 from chartproof.paths import dig, each, fields, leaves
+
+SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -33,10 +38,12 @@ def check(release: Release) -> Iterator[Finding]:
         elif _has_unrendered_targets(release, monitor):
             continue
         elif candidates or not namespace_selector:
+            is_for_pods = target_kind == "Pod"
             yield Finding.at(
                 monitor,
                 ("spec", "selector"),
                 f"no {target_kind} of the release has the labels it selects",
+                severity=missing_pods_severity(release, monitor) if is_for_pods else Severity.ERROR,
             )
 
 

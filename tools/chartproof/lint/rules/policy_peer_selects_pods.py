@@ -34,7 +34,7 @@ def check(release: Release) -> Iterator[Finding]:
         local_pods = pods_in(release, policy.namespace)
         for path, selector in _peers(policy.body):
             if not any(selects(selector, pod) for pod in local_pods):
-                miss = nearest_miss(release, policy.namespace, selector)
+                miss = nearest_miss(release, policy, selector)
                 is_certain = miss.severity is Severity.ERROR and _names_release(release, selector)
                 yield Finding.at(
                     policy,

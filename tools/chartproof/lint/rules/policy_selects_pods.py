@@ -3,6 +3,8 @@
 Otherwise it does nothing: a drain can evict all pods at once, or the pods accept all traffic. Empty
 selectors match the whole namespace and are skipped.
 
+This is only a warning if the chart renders no pod at all, as some do until you accept a license.
+
 This is only a note if the pods may be created at runtime: a role in the release can create pods and
 no label looks misspelled, or a label names a rendered custom resource.
 """
@@ -16,7 +18,7 @@ from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import fields
 
-SEVERITIES = (Severity.ERROR, Severity.NOTE)
+SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -27,7 +29,7 @@ def check(release: Release) -> Iterator[Finding]:
         if policy.namespace in SYSTEM_NAMESPACES or is_empty(selector):
             continue
         if not policy_pods(release, policy):
-            miss = nearest_miss(release, policy.namespace, selector)
+            miss = nearest_miss(release, policy, selector)
             yield Finding.at(
                 policy,
                 path,

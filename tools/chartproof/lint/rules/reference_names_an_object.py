@@ -10,18 +10,21 @@ is never created, and an Ingress without its Service returns 503. The rule check
 - HorizontalPodAutoscaler and KEDA targets, and KEDA and monitor credentials
 - the Services of StatefulSets, webhooks and APIs
 
-If the chart generates a name, it must render the object. You get only a warning for:
+If the chart builds a name from the release's name, it must render the object. It is also an error
+if a name is invalid, is a typo of a rendered name, or is a rendered name without its prefix.
+
+You get only a warning for:
 
 - a StatefulSet's Service and a ServiceAccount's Secrets, which aren't essential
 - the ConfigMap or Secret of a volume that no container mounts, and a pull Secret with an empty name
-- a fixed name in a chart that doesn't name its objects after the release, because a sibling
-  release may create the object
+- a fixed name, such as the ConfigMap `cluster-settings`, because another release may create it
+- an autoscaler's target, if the chart renders no pod at all
 - a Secret in a release that is allowed to create Secrets
 
 You get only a note for:
 
 - the Service of a StatefulSet with one pod, whose DNS name nothing uses
-- names from the values, such as an existing Secret, which you must create first
+- a Secret with a fixed name, and names from the values: you must create these objects first
 - cluster-wide objects (a StorageClass, a ClusterRole unlike the chart's own) and other namespaces,
   unless the name contains the release name
 - objects that an operator may create: names that start with a rendered custom resource's name, and
@@ -39,20 +42,23 @@ These don't have to be rendered:
 from collections.abc import Iterator
 
 from chartproof.chart.helm.kinds import PROVIDED_BY_CLUSTER
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
+from chartproof.kubernetes.names import is_object_name
 from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.pods import TEMPLATE
 from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.fixed_names import is_fixed_name
+from chartproof.lint.nearest_pods import missing_pods_severity
 from chartproof.lint.values.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
-
-_MIN_FIXED_NAMES = 5
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -80,9 +86,7 @@ def _report_missing(release: Release, reference: Reference, value: str | None) -
             severity=Severity.NOTE,
         )
 
-    known = [
-        other.name for other in release.of_kind(kind) if namespace_of(other) == reference.namespace
-    ]
+    known = [other.name for other in _candidates(release, reference)]
     is_other_namespace = reference.namespace not in ("", release.options.namespace)
     where = f" in namespace {reference.namespace}" if is_other_namespace else ""
     return Finding.at(
@@ -90,31 +94,44 @@ def _report_missing(release: Release, reference: Reference, value: str | None) -
         reference.path,
         f"the chart renders no {kind} {name!r}{where}",
         hint=nearest(name, known),
-        severity=_severity(release, reference, known),
+        severity=_severity(release, reference),
     )
 
 
-def _severity(release: Release, reference: Reference, known: list[str]) -> Severity:
+def _severity(release: Release, reference: Reference) -> Severity:
     if reference.path == ("spec", "serviceName"):
         return Severity.WARNING if needs_pod_dns(release, reference.manifest) else Severity.NOTE
+
+    is_mistaken = _is_mistaken(release, reference)
+    if not is_mistaken and is_fixed_name(release, reference.name):
+        return Severity.NOTE if reference.kind == "Secret" else Severity.WARNING
+
     is_ignored = "imagePullSecrets" in reference.path and not reference.name
     if is_ignored or not reference.is_essential:
         return Severity.WARNING
-
-    # Charts that are installed side by side share objects through fixed names.
-    may_be_shared = release.options.release not in reference.name and _has_fixed_names(release)
-    may_be_created = reference.kind == "Secret" and may_create(release, "secrets")
-    if (may_be_shared or may_be_created) and not is_typo(reference.name, known):
+    if is_mistaken:
+        return Severity.ERROR
+    if reference.kind == "Secret" and may_create(release, "secrets"):
         return Severity.WARNING
+    if reference.kind in TEMPLATE:
+        return missing_pods_severity(release, reference.manifest)
     return Severity.ERROR
 
 
-def _has_fixed_names(release: Release) -> bool:
-    """Return whether most objects, and at least `_MIN_FIXED_NAMES`, lack the release name."""
-    fixed = [
-        manifest for manifest in release.manifests if release.options.release not in manifest.name
-    ]
-    return len(fixed) >= _MIN_FIXED_NAMES and 2 * len(fixed) > len(release.manifests)
+def _is_mistaken(release: Release, reference: Reference) -> bool:
+    """Return whether a name is invalid, misspelled, or a rendered name without its prefix."""
+    name, rendered = reference.name, _candidates(release, reference)
+    if not is_object_name(reference.kind, name) or is_typo(name, [it.name for it in rendered]):
+        return True
+
+    prefixed = f"{release.options.release}-{name}"
+    return any(it.name == prefixed or it.short_name == name for it in rendered)
+
+
+def _candidates(release: Release, reference: Reference) -> list[Manifest]:
+    """Return the rendered objects that a reference could have named."""
+    same_kind = release.of_kind(reference.kind)
+    return [other for other in same_kind if namespace_of(other) == reference.namespace]
 
 
 def _creator(release: Release, reference: Reference, value: str | None) -> str | None:

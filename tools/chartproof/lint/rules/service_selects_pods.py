@@ -3,6 +3,8 @@
 A Service that selects nothing looks healthy but refuses all connections, and no event explains why.
 Services in kube-system, and those for the cluster's own pods, are skipped.
 
+This is only a warning if the chart renders no pod at all, as some do until you accept a license.
+
 This is only a note if the pods may be created at runtime: a role in the release can create pods and
 no label looks misspelled, or a label names a rendered custom resource.
 """
@@ -16,7 +18,7 @@ from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import dig, fields
 
-SEVERITIES = (Severity.ERROR, Severity.NOTE)
+SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -28,7 +30,7 @@ def check(release: Release) -> Iterator[Finding]:
         if selects_cluster_component(selector):
             continue
         if not selected(release, service) and service.namespace not in SYSTEM_NAMESPACES:
-            miss = nearest_miss(release, service.namespace, {"matchLabels": selector})
+            miss = nearest_miss(release, service, {"matchLabels": selector})
             yield Finding.at(
                 service,
                 ("spec", "selector"),

@@ -52,5 +52,5 @@ def _selectors(pod: Pod, within: str) -> Iterator[tuple[FieldPath, dict[str, Any
 def _warn(
     release: Release, pod: Pod, path: FieldPath, selector: dict[str, Any], problem: str
 ) -> Finding:
-    reason = nearest_miss(release, pod.owner.namespace, selector).reason
+    reason = nearest_miss(release, pod.owner, selector).reason
     return Finding.at(pod.owner, path, f"the {problem}: {reason}", severity=Severity.WARNING)
