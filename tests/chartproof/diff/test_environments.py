@@ -49,6 +49,8 @@ spec:
           env: [{name: DSN, value: {{ quote .Values.dsn }}}]
   {{- if eq .Values.kind "StatefulSet" }}
   persistentVolumeClaimRetentionPolicy: {whenScaled: {{ .Values.whenScaled }}}
+  {{- end }}
+  {{- if and (eq .Values.kind "StatefulSet") .Values.size }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: {{ .Values.size }}}}}
@@ -390,19 +392,151 @@ def test_environment_that_an_archive_lacks_is_still_compared(chartproof: Run) ->
     assert "2 cases: defaults, prod" in out
 
 
-def test_renamed_environment_is_not_compared_in_every_format(diff: Run) -> None:
+def test_removed_and_new_environment_are_not_compared_in_every_format(diff: Run) -> None:
     commit(HERE)
     Path("shop/values-prod.yaml").unlink()
-    write(Path("shop"), {"values-live.yaml": "size: 1Gi"})
+    write(Path("shop"), {"values-qa.yaml": "size: 1Gi"})
+    configure("cases: {qa: {namespace: qa}}")
 
     text, markdown, as_json = in_every_format(diff)
 
     assert text.code == markdown.code == as_json.code == 0
     for report in (text.out, markdown.out):
-        assert "not compared: live, because it is new" in report
+        assert "not compared: qa, because it is new" in report
         assert "1 chart: 1 not compared" in report
     (compared,) = json.loads(as_json.out)["compared"]
-    assert [entry["case"] for entry in compared["notCompared"]] == ["prod", "live"]
+    assert [entry["case"] for entry in compared["notCompared"]] == ["prod", "qa"]
+
+
+@pytest.mark.parametrize("settings", ["", "cases: {NAME: {release: shop, namespace: shop}}"])
+@pytest.mark.parametrize("selection", [[], ["--case=live"]])
+@pytest.mark.parametrize(("values", "code"), [("uploads: ''", 1), ("replicas: 3", 0)])
+def test_renamed_environment_is_compared_with_its_old_self(
+    diff: Run, settings: str, selection: list[str], values: str, code: int
+) -> None:
+    configure(settings.replace("NAME", "prod"))
+    commit(HERE)
+    configure(settings.replace("NAME", "live"))
+    Path("shop/values-prod.yaml").unlink()
+    write(Path("shop"), {"values-live.yaml": values})
+
+    ended = diff(*selection)
+
+    assert ended.code == code
+    assert "compared live with prod" in ended.out
+    assert "not compared" not in ended.out
+
+
+def test_environments_that_are_renamed_together_each_find_their_old_self(diff: Run) -> None:
+    write(Path("shop"), {"values-dev.yaml": "size: 1Gi", "values-prod.yaml": "size: 50Gi"})
+    commit(HERE)
+    Path("shop/values-dev.yaml").rename("shop/values-test.yaml")
+    Path("shop/values-prod.yaml").rename("shop/values-live.yaml")
+    write(Path("shop"), {"values-demo.yaml": "size: 2Gi"})
+
+    code, out, _ = diff("--output=json")
+
+    (compared,) = json.loads(out)["compared"]
+    assert code == 0
+    assert compared["renamed"] == {"test": "dev", "live": "prod"}
+    assert [entry["case"] for entry in compared["notCompared"]] == ["demo"]
+
+
+def deploy_values_alone(before: str, after: str, dev: str) -> None:
+    """Edit the values.yaml that production deploys alone. `dev` hides the edit from its release."""
+    Path("shop/values-prod.yaml").unlink()
+    write(Path("shop"), {"values.yaml": before, "values-dev.yaml": dev})
+    commit(HERE)
+    write(Path("shop"), {"values.yaml": after})
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "dev"),
+    [
+        ("", "uploads: ''", "uploads: ''"),
+        ("", "database: store", "database: dev"),
+        ("whenScaled: Delete", "{whenScaled: Delete, replicas: 1}", "replicas: 1"),
+        ("", "size: ''", "size: ''"),
+        ("", "{uploads: '', once: true}", "{uploads: '', once: false}"),
+    ],
+    ids=["claim", "renamed", "scaled down", "claim template", "chart refuses the upgrade"],
+)
+def test_storage_that_only_values_yaml_alone_loses_blocks_in_every_format(
+    diff: Run, before: str, after: str, dev: str
+) -> None:
+    deploy_values_alone(before, after, dev)
+
+    text, markdown, as_json = in_every_format(diff)
+
+    assert text.code == markdown.code == as_json.code == 1
+    for report in (text.out, markdown.out):
+        assert "values.yaml alone" in report
+        assert "deployValuesAlone: false" in report
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "dev"),
+    [
+        ("", "{size: 1Gi, dsn: other}", "{size: 2Gi, dsn: dev}"),
+        ("policy: keep", "uploads: ''", "uploads: ''"),
+        ("dsn: bad", "{dsn: bad, uploads: ''}", "{dsn: dev, uploads: ''}"),
+        ("", "{dsn: bad, uploads: ''}", "{dsn: dev, uploads: ''}"),
+    ],
+    ids=["loses nothing", "claim is kept", "never rendered alone", "no longer renders alone"],
+)
+def test_values_yaml_alone_is_not_mentioned_unless_it_renders_and_loses_storage(
+    diff: Run, before: str, after: str, dev: str
+) -> None:
+    deploy_values_alone(before, after, dev)
+
+    assert diff() == (0, "1 chart: 1 unchanged\n", "")
+
+
+@pytest.mark.parametrize(("setting", "code"), [("false", 0), ("true", 1), ("never", 2)])
+def test_setting_says_whether_anybody_deploys_values_yaml_alone(
+    diff: Run, setting: str, code: int
+) -> None:
+    deploy_values_alone("", "uploads: ''", "uploads: ''")
+    configure(f"environments: {{deployValuesAlone: {setting}}}")
+
+    assert diff().code == code
+
+
+def test_major_bump_lifts_the_block_of_values_yaml_alone(diff: Run) -> None:
+    deploy_values_alone("", "uploads: ''", "uploads: ''")
+    replace_in("shop/Chart.yaml", "0.1.0", "0.2.0")
+
+    code, out, _ = diff()
+
+    assert code == 0
+    assert "storage is deleted in values.yaml alone: PersistentVolumeClaim/uploads" in out
+
+
+def test_first_environment_does_not_hide_that_values_yaml_loses_storage(diff: Run) -> None:
+    Path("shop/values-dev.yaml").unlink()
+    Path("shop/values-prod.yaml").replace("shop/values.yaml")
+    commit(HERE)
+    write(Path("shop"), {"values.yaml": "uploads: ''", "values-dev.yaml": "replicas: 1"})
+    configure("cases: {dev: {namespace: dev}}")
+
+    assert diff().code == 1
+
+
+def test_chart_bump_that_deletes_the_storage_of_values_yaml_alone_is_blocked(diff: Run) -> None:
+    deploy_values_alone("replicas: 3", "replicas: 3", "uploads: ''")
+    bump_chart({"values.yaml": json.dumps({**DEFAULTS, "uploads": ""})})
+
+    assert diff().code == 1
+
+
+def test_password_of_values_yaml_alone_is_in_no_format(diff: Run) -> None:
+    after = "{database: store, password: marker-new, dsn: shop/marker-new@db}"
+    dev = "{database: dev, password: none, dsn: none}"
+    deploy_values_alone("{password: marker-old, dsn: shop/marker-old@db}", after, dev)
+
+    for code, out, err in in_every_format(diff):
+        assert code == 1
+        assert "marker" not in out + err
 
 
 def test_encrypted_environment_is_not_compared(diff: Run) -> None:

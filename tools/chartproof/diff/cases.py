@@ -1,6 +1,6 @@
 """The cases that both charts are rendered with."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NamedTuple
@@ -8,6 +8,7 @@ from typing import NamedTuple
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.config.file import all_cases, base_case, environments_of
+from chartproof.diff.renames import find_renames, is_same_release
 from chartproof.errors import InputError, nearest
 
 
@@ -74,6 +75,14 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
     new_cases = {case.name: case for case in all_cases(new.path)}
     masks = [*dict.fromkeys(it for case in (*earlier, *new_cases.values()) for it in case.masks)]
 
+    # A packaged chart doesn't say which values were deployed with it.
+    has_folders = all(chart.source or chart.download for chart in (old, new))
+    if has_folders:
+        old_names = [case.name for case in earlier]
+        removed, added = _only_in(old_cases, new_cases, new), _only_in(new_cases, old_names, old)
+        for name, old_name in find_renames(removed, added).items():
+            old_cases[name] = old_cases.pop(old_name)
+
     if selection.names:
         known = {**old_cases, **new_cases}
         for name in selection.names:
@@ -97,8 +106,6 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
     def overridden(case: Case) -> Case:
         return case.with_values(selection.files, selection.sets)
 
-    # A packaged chart doesn't say which values were deployed with it.
-    has_folders = all(chart.source or chart.download for chart in (old, new))
     selected = SelectedCases([], [], masks)
     for name in chosen:
         before, after = old_cases.get(name), new_cases.get(name)
@@ -125,13 +132,28 @@ def _is_deployed(case: Case) -> bool:
     return case.is_environment and not is_in_ci and case.expected_failure is None
 
 
+def _only_in(cases: Mapping[str, Case], others: Collection[str], other: Chart) -> list[Case]:
+    """Return the environments whose name is not among the `others` of the `other` chart.
+
+    A folder's values.yaml is an environment while it has no others. That can begin or end without
+    a rename, so values.yaml counts only if the other folder has no such file.
+    """
+    shares_values = (other.path / "values.yaml").exists()
+    return [
+        case
+        for name, case in cases.items()
+        if name not in others and _is_deployed(case) and is_readable(case)
+        if case.home or not shares_values
+    ]
+
+
 def _why_not_an_upgrade(old: Case | None, new: Case | None) -> str | None:
     """Return why an environment has no upgrade to compare, or None if it has one."""
     if new is None:
         return "it is no longer an environment"
     if old is None or old.expected_failure is not None:
         return "it is new, or its earlier values don't load"
-    if (old.options.release, old.options.namespace) != (new.options.release, new.options.namespace):
+    if not is_same_release(old, new):
         return "its release or namespace changed, so Helm would make a new install"
     return None
 

@@ -151,18 +151,30 @@ def _rate_deletion(resource: Resource) -> Loss:
     else:
         level, effect = Level.MINOR, ""
 
-    if claims := _claim_names(resource):
+    if claims := ", ".join(_claim_names(resource)):
         policy = dig(resource.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
         outcome = "are deleted with their data" if policy == "Delete" else "are left unused"
         effect = f"{effect}, and its claims {claims} {outcome}"
     return Loss(level, effect)
 
 
-def _claim_names(workload: Resource) -> str:
+def _claim_names(workload: Resource) -> list[str]:
     """List a StatefulSet's PersistentVolumeClaims, with `*` for the pod's ordinal."""
     name = workload.manifest.name
     templates = each(workload.body, "spec", "volumeClaimTemplates")
-    return ", ".join(f"{dig(claim, 'metadata', 'name')}-{name}-*" for _, claim in templates)
+    return [f"{dig(claim, 'metadata', 'name')}-{name}-*" for _, claim in templates]
+
+
+def find_removed_claim_templates(upgrade: Upgrade) -> Iterator[Change]:
+    """Yield the StatefulSets that no longer ask for one of their claims.
+
+    Kubernetes refuses that, so `find_immutable_changes` finds it too, among changes of the size.
+    """
+    for old, new in upgrade.objects.same:
+        if lost := [claim for claim in _claim_names(old) if claim not in _claim_names(new)]:
+            message = f"drops its claims {', '.join(lost)}, so the upgrade fails"
+            field = "spec.volumeClaimTemplates"
+            yield Change("immutable-field", Level.MAJOR, old.label, message, field, is_refused=True)
 
 
 def find_abandoned_claims(upgrade: Upgrade) -> Iterator[Change]:
@@ -205,7 +217,7 @@ def find_scale_downs(upgrade: Upgrade) -> Iterator[Change]:
             yield Change("replicas-reset", Level.MINOR, label, message, "spec.replicas")
 
         policy = dig(pair.new.body, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
-        if policy == "Delete" and (claims := _claim_names(pair.new)):
+        if policy == "Delete" and (claims := ", ".join(_claim_names(pair.new))):
             message = (
                 f"drops from {old} to {new}, which deletes the removed pods' claims {claims}"
                 " and their data (whenScaled: Delete)"

@@ -97,6 +97,7 @@ def format_json(verdict: Verdict) -> str:
         "cases": list(verdict.cases),
         "skipped": [asdict(skipped) for skipped in verdict.skipped],
         "notCompared": [asdict(skipped) for skipped in verdict.not_compared],
+        "renamed": dict(verdict.renamed),
         "unreached": [*map(_lines_as_json, verdict.unreached)],
         "withoutEffect": [*map(_lines_as_json, verdict.without_effect)],
         "changes": [

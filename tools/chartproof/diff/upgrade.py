@@ -54,6 +54,12 @@ def simulate_upgrade(
     return Upgrade(installed, baseline, new, objects, routine, hooks)
 
 
+def compare_installs(old: Release, new: Release) -> Upgrade:
+    """Pair the objects of two separate installs, as if one were upgraded to the other."""
+    routine, objects = split_upgrade(_objects(old), _objects(old), _objects(new))
+    return Upgrade(old, old, new, objects, routine, pair_hooks(_hooks(old), _hooks(new)))
+
+
 def render_upgrade(
     installed: Release, chart: Chart, values: Mapping[str, Any], *, as_install: bool = False
 ) -> Release:

@@ -1,8 +1,8 @@
 """Runs every check on an upgrade and returns the verdict."""
 
 import shlex
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
@@ -48,6 +48,7 @@ from chartproof.diff.schema import schema_changes
 from chartproof.diff.secrets import added_strings, collect_secrets, without_known, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import removed_values_in_use, value_changes
+from chartproof.diff.values_alone import find_lost_storage, try_upgrade, values_alone
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
@@ -105,6 +106,7 @@ class Verdict:
     `edited` names the environments whose values change, and `not_compared` those that have no
     upgrade to compare. `withheld` are errors for the log only, since they may quote a masked value.
     `secret_advice_cases` names the cases that may fail only because `diff` can't see a Secret.
+    `renamed` has the old name of each environment that now has another.
     """
 
     old: Chart
@@ -119,6 +121,7 @@ class Verdict:
     withheld: Sequence[str] = ()
     secret_advice_cases: Sequence[str] = ()
     block: Block | None = None
+    renamed: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def level(self) -> Level:
@@ -254,6 +257,17 @@ class _Comparison:
             if upgrade:
                 self.upgrades.append(upgrade)
 
+    def compare_values_alone(self) -> None:
+        """Add a values folder's values.yaml as an environment, but only if it loses storage."""
+        pair = values_alone(self.old, self.new, self.environments)
+        if pair is None or not (upgrade := try_upgrade(self.old, self.new, pair)):
+            return
+
+        if losses := [*find_lost_storage(upgrade)]:
+            self.environments.append(pair)
+            self.by_case.append((pair.new.name, losses))
+            self.upgrades.append(upgrade)
+
     def verdict(self, chart_changes: Sequence[Change]) -> Verdict:
         """Merge the cases' changes with those to Chart.yaml and the values, and hide secrets."""
         images = [it for _, own in self.by_case for it in own if it.rule == IMAGE_CHANGES]
@@ -280,6 +294,7 @@ class _Comparison:
             not_compared=self.not_compared,
             withheld=[without_known(error, secrets) for error in self.withheld],
             secret_advice_cases=self.secret_advice_cases,
+            renamed={new.name: old.name for old, new, _ in self.pairs if old.name != new.name},
         )
 
 
@@ -289,6 +304,9 @@ def _rate_values_folder(comparison: _Comparison) -> Verdict:
     cases = [pair.new for pair in comparison.pairs if is_readable(pair.new)]
     defaults = value_changes(old, new, comparison.upgrades[:_MAX_TRIAL_CASES])
     chart_changes = [*support_changes(old, new), *removed_values_in_use(defaults, cases)]
+
+    if comparison.selection.is_whole:
+        comparison.compare_values_alone()
 
     comparison.by_case = [(name, [*map(_with_rollout, own)]) for name, own in comparison.by_case]
     verdict = comparison.verdict(chart_changes)

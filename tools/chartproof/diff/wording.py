@@ -12,6 +12,7 @@ from chartproof.diff.blocking import Block
 from chartproof.diff.change import Change, Level, differences_of, is_digest
 from chartproof.diff.failures import OBJECTS_ADVICE, REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
+from chartproof.diff.values_alone import VALUES_ALONE
 from chartproof.diff.verdict import Verdict
 from chartproof.semver import Version
 from chartproof.terminal import pluralize, sanitize
@@ -64,6 +65,8 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
             summary = "templates change in lines that no case reached"
     yield f"verdict: {verdict.status}" + (f" ({summary})" if summary else "")
 
+    for name, old_name in verdict.renamed.items():
+        yield f"compared {name} with {old_name}, which had the same release name and namespace"
     for environment in verdict.not_compared:
         yield f"not compared: {environment.case}, because {environment.reason}"
     if verdict.unreached:
@@ -105,6 +108,11 @@ def _explain_block(block: Block, file: str) -> Iterator[str]:
             f" {block.needed}, and prepare the release by hand, because Helm will still do what"
             " this report says"
         )
+        if any(change.cases == (VALUES_ALONE,) for change in block.changes):
+            yield (
+                "if nobody deploys values.yaml without an environment's file, say so in"
+                " chartproof.yaml: `environments: {deployValuesAlone: false}`"
+            )
 
 
 def _judge_version(verdict: Verdict) -> str:

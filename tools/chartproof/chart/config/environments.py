@@ -15,7 +15,7 @@ from chartproof.workspace import Workspace
 
 _DEFAULT_PATTERNS = ("values-*.yaml", "values-*.yml")
 _SETTINGS = ("values", "set", "release", "namespace", "kubeVersion", "apiVersions", "objects")
-KEYS = ("files", "exclude", *_SETTINGS)
+KEYS = ("files", "exclude", "deployValuesAlone", *_SETTINGS)
 """The keys of the `environments` section."""
 
 _CHART = "{chart}"
@@ -54,6 +54,11 @@ class Environments:
         for file, name in names.items():
             if file.resolve() not in skipped:
                 yield replace(shared, name=name, files=(*shared.files, file), home=file)
+
+    def may_deploy_values_alone(self) -> bool:
+        """Return whether somebody may deploy values.yaml without an environment's file."""
+        setting = self.section.get("deployValuesAlone")
+        return setting is None or setting.flag()
 
     def encrypted(self) -> list[Path]:
         """Return the files that match, but are encrypted."""
