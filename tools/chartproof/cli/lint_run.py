@@ -1,7 +1,7 @@
 """Linting the selected charts, and printing one report."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
@@ -28,7 +28,7 @@ _ANNOTATING_FORMATS = ("github", "sarif")
 
 @dataclass
 class LintRun:
-    """One run of `chartproof lint`. Printing runs the checks, and fills `findings` and `waived`."""
+    """One run of `chartproof lint`. Printing runs the checks, and fills `findings`."""
 
     selection: Selection
     request: Request
@@ -36,7 +36,6 @@ class LintRun:
     updates_baseline: bool
     shows_notes: bool
     findings: list[Finding] = field(default_factory=list)
-    waived: list[Waived] = field(default_factory=list)
 
     def print_text(self) -> None:
         """Print each chart's findings as they arrive, and then one summary."""
@@ -47,21 +46,24 @@ class LintRun:
 
     def print_as(self, output: str) -> None:
         """Print the findings as one document in one of `FORMATS`."""
-        for _ in self._reports():
-            pass
+        findings: list[Finding] = []
+        waived: list[Waived] = []
+        for chart, _, report in self._reports():
+            findings += (_with_file(finding, chart) for finding in report.kept)
+            waived += (Waived(_with_file(it, chart), reason) for it, reason in report.waived)
 
         broken = [
             Finding(str(error), rule=CHART_LOADS.id, template=str(chart / "Chart.yaml"))
             for chart, error in self.selection.errors.items()
         ]
 
-        shown = self.findings
+        shown = findings
         if output in _ANNOTATING_FORMATS and not self.shows_notes:
             shown = without_notes(shown)
-        if hidden := len(self.findings) - len(shown):
+        if hidden := len(findings) - len(shown):
             echo(f"Use --all to list {pluralize(hidden, 'note')}.", err=True)
 
-        document = FORMATS[output]([*broken, *shown], self.waived)
+        document = FORMATS[output]([*broken, *shown], waived)
         if output == "github":
             # Our `echo` would disarm these workflow commands. `as_github` has escaped their text.
             typer.echo(document)
@@ -92,7 +94,6 @@ class LintRun:
 
     def _record(self, report: Report) -> Report:
         self.findings += report.kept
-        self.waived += report.waived
         return report
 
     def _finish_baseline(self, repository: Repository) -> None:
@@ -103,6 +104,13 @@ class LintRun:
         elif repository.fixed:
             fixed = pluralize(repository.fixed, "finding")
             echo(f"{file}: {fixed} no longer found; remove them with --update-baseline", err=True)
+
+
+def _with_file(finding: Finding, chart: Path | None) -> Finding:
+    """Place a finding that has no file, such as one about `--set`, in its chart's Chart.yaml."""
+    if finding.template or chart is None:
+        return finding
+    return replace(finding, template=str(chart / "Chart.yaml"))
 
 
 def _lint(

@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import fields
 from pathlib import Path
@@ -11,6 +12,7 @@ from xml.etree import ElementTree as Xml
 
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.report_text import describe
 from chartproof.lint.waivers import Waived
 from chartproof.terminal import sanitize
 
@@ -51,20 +53,19 @@ def as_sarif(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
 
 
 def _sarif_result(finding: Finding) -> dict[str, Any]:
-    location: dict[str, Any] = {}
-    if finding.template:
-        path = Path(finding.template)
-        uri = path.as_uri() if path.is_absolute() else quote(path.as_posix())
-        location["physicalLocation"] = {"artifactLocation": {"uri": uri}}
-        if finding.line:
-            location["physicalLocation"]["region"] = {"startLine": finding.line}
+    """Return a result with a file and a line. GitHub rejects a whole log if one has no location."""
+    path = Path(finding.template)
+    uri = path.as_uri() if path.is_absolute() else quote(path.as_posix())
+    place = {"artifactLocation": {"uri": uri}, "region": {"startLine": finding.line or 1}}
+
+    location: dict[str, Any] = {"physicalLocation": place}
     if finding.object:
         location["logicalLocations"] = [{"fullyQualifiedName": finding.object, "kind": "object"}]
     return {
         "ruleId": finding.rule,
         "level": str(finding.severity),
-        "message": {"text": finding.message},
-        "locations": [location] if location else [],
+        "message": {"text": describe(finding)},
+        "locations": [location],
     }
 
 
@@ -78,35 +79,51 @@ def as_junit(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
     numbers = {name: str(count) for name, count in counts.items()}
     suite = Xml.Element("testsuite", {"name": "chartproof lint", **numbers})
 
+    names = Counter[tuple[str, str]]()
     for finding in findings:
-        test = _junit_test(suite, finding)
+        test = _junit_test(suite, finding, names)
         attributes = {"type": str(finding.severity), "message": finding.message}
         if finding.severity is Severity.NOTE:
-            Xml.SubElement(test, "system-out").text = finding.message
+            Xml.SubElement(test, "system-out").text = describe(finding)
         else:
-            Xml.SubElement(test, "failure", attributes).text = finding.template
+            Xml.SubElement(test, "failure", attributes).text = describe(finding)
     for finding, reason in waived:
-        test = _junit_test(suite, finding)
-        Xml.SubElement(test, "skipped", {"message": f"waived: {reason}"}).text = finding.message
+        test = _junit_test(suite, finding, names)
+        Xml.SubElement(test, "skipped", {"message": f"waived: {reason}"}).text = describe(finding)
 
     xml = Xml.tostring(suite, encoding="unicode", xml_declaration=True)
     return re.sub(_NOT_XML, "\N{REPLACEMENT CHARACTER}", xml)
 
 
-def _junit_test(suite: Xml.Element, finding: Finding) -> Xml.Element:
-    name = f"{finding.object} {finding.field}".strip() or finding.template or "chart"
+def _junit_test(
+    suite: Xml.Element, finding: Finding, names: Counter[tuple[str, str]]
+) -> Xml.Element:
+    """Add a test with a name of its own, because GitLab drops a test that repeats a name.
+
+    The name has no line number, because GitLab also compares the names of two pipelines.
+    """
+    subject = f"{finding.object} {finding.field}".strip()
+    name = f"{finding.template}: {subject}" if subject else finding.template
+
+    names[finding.rule, name] += 1
+    if (count := names[finding.rule, name]) > 1:
+        name = f"{name} ({count})"
     return Xml.SubElement(suite, "testcase", {"classname": finding.rule, "name": name})
 
 
 def as_github(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
-    """Write a GitHub Actions annotation for each finding that isn't waived."""
+    """Write a GitHub Actions annotation for each finding that isn't waived.
+
+    GitHub shows only ten annotations of each severity, and its log has only their messages. So
+    each message repeats the finding's file, line and rule.
+    """
     return "\n".join(map(_annotation, findings))
 
 
 def _annotation(finding: Finding) -> str:
     command = "notice" if finding.severity is Severity.NOTE else str(finding.severity)
     properties = ",".join(f"{name}={value}" for name, value in _github_properties(finding))
-    return f"::{command} {properties}::{_escape_for_github(finding.message)}"
+    return f"::{command} {properties}::{_escape_for_github(describe(finding))}"
 
 
 def _github_properties(finding: Finding) -> Iterator[tuple[str, str]]:

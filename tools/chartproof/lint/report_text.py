@@ -57,7 +57,7 @@ class TextReport:
             self._print(f"==> {chart}", "bold")
         for finding in shown:
             self._console.print(_headline(finding))
-            for detail in _details(finding, cases):
+            for detail in _details(finding, _scope(finding, cases)):
                 self._print(f"    {detail}", "dim")
 
     def finish(self) -> None:
@@ -101,26 +101,39 @@ class TextReport:
         self._console.print(Text(sanitize(line), style))
 
 
-def _headline(finding: Finding) -> Text:
+def describe(finding: Finding) -> str:
+    """Return a finding with its place and details, for a reader who sees nothing else of it."""
+    details = _details(finding, _format_cases(finding.cases))
+    return "\n".join([_location(finding) + finding.message, *details])
+
+
+def _location(finding: Finding) -> str:
     line = f":{finding.line}" if finding.line else ""
-    location = f"{finding.template}{line}: " if finding.template else ""
+    return f"{finding.template}{line}: " if finding.template else ""
+
+
+def _headline(finding: Finding) -> Text:
     severity = (str(finding.severity), _STYLE[finding.severity])
-    return Text.assemble((sanitize(location), "bold"), severity, f": {sanitize(finding.message)}")
+    location = (sanitize(_location(finding)), "bold")
+    return Text.assemble(location, severity, f": {sanitize(finding.message)}")
 
 
-def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:
+def _details(finding: Finding, scope: str) -> Iterator[str]:
     if finding.object:
         yield f"{finding.object} {finding.field}"
     if finding.hint:
         yield f"did you mean {finding.hint}?"
+    yield f"[{finding.rule}], in {scope}" if scope else f"[{finding.rule}]"
 
+
+def _scope(finding: Finding, cases: Sequence[str]) -> str:
+    """Say which of the checked `cases` have a finding, or return "" if all do."""
     others = [case for case in cases if case not in finding.cases]
     if not (finding.cases and others):
-        yield f"[{finding.rule}]"
-    elif len(finding.cases) > max(len(others), _FEW_CASES):
-        yield f"[{finding.rule}], in all cases but {_format_cases(others)}"
-    else:
-        yield f"[{finding.rule}], in {_format_cases(finding.cases)}"
+        return ""
+    if len(finding.cases) > max(len(others), _FEW_CASES):
+        return f"all cases but {_format_cases(others)}"
+    return _format_cases(finding.cases)
 
 
 def _format_cases(cases: Sequence[str]) -> str:
