@@ -8,7 +8,7 @@ from chartproof.chart.config.file import all_cases
 from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.lint.run import lint
 from tests.support.command_line import Run
-from tests.support.inline import write_chart
+from tests.support.inline import CHART_YAML, write_chart
 from tests.support.inline_templates import CRASH, pod, when
 
 CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"
@@ -224,3 +224,36 @@ def test_choice_that_needs_a_second_field_is_tried_only_if_a_template_names_it(
     template += "\n" + when(f'eq .Values.{key} "{incomplete}"', "# supported")
     (finding,) = alarms(tmp_path, f"{key}: {usual}", template, schema=schema)
     assert finding.cases == (f"--set {key}={incomplete}",)
+
+
+@pytest.mark.parametrize(
+    ("reads", "severity"),
+    [(".repo.name", "warning"), (".rpeo.name.first", "error"), (".Values.repo", "error")],
+)
+def test_crash_is_a_warning_if_lint_made_up_only_part_of_a_documented_map(
+    tmp_path: Path, reads: str, severity: str
+) -> None:
+    values = "# restore:\n#   tolerations: []\n#   repo:\n#     name: a"
+    template = (
+        pod("")
+        + """
+{{- if $restore := .Values.restore }}
+{{- if $restore.tolerations }}
+  tolerations: {{ $restore.tolerations | toYaml | nindent 2 }}
+{{- end }}
+  hostname: {{ $restoreREADS }}
+{{- end }}
+""".replace("READS", reads)
+    )
+    assert severities(alarms(tmp_path, values, template)) == [severity]
+
+
+@pytest.mark.parametrize(("version", "expected"), [("1.10", ["warning"]), ("'1.10'", [])])
+def test_app_version_without_quotes_is_a_warning_because_helm_installs_the_chart(
+    tmp_path: Path, version: str, expected: list[str]
+) -> None:
+    files = {"Chart.yaml": f"{CHART_YAML}appVersion: {version}", "templates/a.yaml": CONFIG_MAP}
+
+    findings = lint(write_chart(tmp_path, files), all_cases(tmp_path))
+
+    assert severities(without_notes(findings)) == expected

@@ -75,8 +75,9 @@ These are Helm's own checks, mostly of Chart.yaml. They run for the first case, 
 that renders a new template.
 
 They keep Helm's severities, and INFO becomes a note. So do the warnings about a version like v1.2,
-an indented first line and an invalid name: other rules report what really fails. A chart with
-subcharts or CRDs needs no templates/.""",
+an indented first line and an invalid name: other rules report what really fails. A version
+without quotes is a warning, because Helm installs the chart. A chart with subcharts or CRDs needs
+no templates/.""",
     tuple(Severity),
 )
 WAIVER_IS_USED = Documented(

@@ -256,6 +256,8 @@ def _helm_lint(chart: Chart, copy: Path, outcome: _Outcome) -> Iterator[Finding]
 
         if _is_minor(text, outcome):
             severity = Severity.NOTE
+        elif "should be of type string" in text:  # Helm installs the chart, but 1.10 becomes 1.1.
+            severity = Severity.WARNING
         file = chart.path / path.replace(str(copy), ".")
         text = text.replace(str(copy), str(chart.path))
         yield Finding(text, severity, HELM_LINT.id, template=str(file))

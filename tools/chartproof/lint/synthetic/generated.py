@@ -34,6 +34,7 @@ from chartproof.lint.synthetic.made_up import (
     holds_made_up_value,
     is_key_in_template,
     lacks_input,
+    needs_rest_of_map,
     turns_off,
     with_made_up_severity,
 )
@@ -152,7 +153,11 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
         is_new = _crash_key(error, changes) not in seen
         seen |= {key, _crash_key(error, changes)}
         finding = replace(Finding.from_error(error, TEMPLATES_RENDER.id), cases=(case.name,))
-        if is_new and reported.isdisjoint(_keys(finding)):
+        if not (is_new and reported.isdisjoint(_keys(finding))):
+            continue
+        if needs_rest_of_map(search.chart, finding, changes):
+            yield replace(finding, severity=Severity.WARNING)
+        else:
             yield with_made_up_severity(finding, changes)
 
 

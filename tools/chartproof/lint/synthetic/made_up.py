@@ -54,6 +54,24 @@ def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
 
 
+def needs_rest_of_map(chart: Chart, crash: Finding, changes: Changes) -> bool:
+    """Return whether a template crashes because lint made up only a part of a documented map.
+
+    Users who set `restore.tolerations` also set `restore.repo`, as a comment in values.yaml shows.
+    """
+    if "nil pointer" not in crash.message:
+        return False
+
+    parents = {change.path[:-1] for change in changes}
+    made_up = [parent for parent in parents if not fields(chart.own_values, *parent)]
+    return any(
+        path[: len(parent)] == parent and _is_documented(chart, path[: len(parent) + 1])
+        for parent in made_up
+        for path in _read_by(chart, crash)
+        if parent and len(path) > len(parent) + 1
+    )
+
+
 def holds_made_up_value(chart: Chart, finding: Finding, changes: Changes) -> bool:
     """Return whether a finding shows a sample, or its template line reads one of the `changes`."""
     # For a missing field, the finding's value is the whole parent, such as a Deployment's spec.
