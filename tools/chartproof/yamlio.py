@@ -1,29 +1,33 @@
 """YAML with Kubernetes' rules for scalars, built on libyaml."""
 
 import re
-from collections.abc import Callable, Iterator, Sequence
-from math import inf
+from collections.abc import Iterator, Sequence
+from itertools import islice
 from pathlib import Path
-from typing import Any, NamedTuple, TypeVar
+from types import NoneType
+from typing import Any, NamedTuple
 
 import yaml
-from yaml import CSafeDumper, CSafeLoader
+from yaml import CSafeDumper
 from yaml.composer import ComposerError
-from yaml.constructor import ConstructorError
+from yaml.constructor import ConstructorError, SafeConstructor
+from yaml.cyaml import CParser
 from yaml.events import AliasEvent
-from yaml.nodes import MappingNode, Node, SequenceNode
+from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
+from yaml.resolver import BaseResolver
 
 from chartproof.errors import SECRET_NAME, InputError
 from chartproof.paths import FieldPath
+from chartproof.scalars import read_plain
 
-_PLAIN = {
-    "tag:yaml.org,2002:bool": r"y|Y|yes|Yes|YES|n|N|no|No|NO"
-    r"|true|True|TRUE|false|False|FALSE|on|On|ON|off|Off|OFF",
-    "tag:yaml.org,2002:int": r"[-+]?(?:0b[01_]+|0o?[0-7_]+|0x[0-9a-fA-F_]+|0|[1-9][0-9_]*)",
-    "tag:yaml.org,2002:float": r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?"
-    r"|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN)",
+_TAGS = {
+    bool: "tag:yaml.org,2002:bool",
+    int: "tag:yaml.org,2002:int",
+    float: "tag:yaml.org,2002:float",
+    str: "tag:yaml.org,2002:str",
+    NoneType: "tag:yaml.org,2002:null",
 }
-_Result = TypeVar("_Result")
+_MERGE = "tag:yaml.org,2002:merge"
 _CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
@@ -34,44 +38,27 @@ _SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNOREC
 Syntax errors on such lines are common, because an unquoted password may start with `*` or `@`.
 """
 TOO_DEEP = "is nested too deeply"
-_REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
 
 
-class _Loader(CSafeLoader):
-    """A loader with Go's rules for scalars: no dates, no base 60, and y and n are booleans."""
+class _Resolver(BaseResolver):
+    """Gives each unquoted scalar the type that it has in Go."""
 
-    yaml_implicit_resolvers = {  # noqa: RUF012 - PyYAML's own protocol
-        first: [resolver for resolver in resolvers if resolver[0] not in _REPLACED]
-        for first, resolvers in CSafeLoader.yaml_implicit_resolvers.items()
-    }
-    bool_values = {**CSafeLoader.bool_values, "y": True, "n": False}  # noqa: RUF012 - same
-
-
-for _tag, _pattern in _PLAIN.items():
-    _first = "yYnNtTfFoO" if _tag.endswith("bool") else "-+.0123456789"
-    _Loader.add_implicit_resolver(_tag, re.compile(rf"^(?:{_pattern})$"), list(_first))
+    def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> Any:
+        if kind is ScalarNode and implicit[0]:
+            return _MERGE if value == "<<" else _TAGS[type(read_plain(value))]
+        return super().resolve(kind, value, implicit)  # type: ignore[no-untyped-call]
 
 
-class _Dumper(CSafeDumper):
-    """A dumper that quotes any string that Go or PyYAML would read as another type."""
+class _Loader(CParser, _Resolver):
+    """Parses a text into nodes with libyaml."""
 
-    yaml_implicit_resolvers = {  # noqa: RUF012 - PyYAML's own protocol
-        first: [
-            *_Loader.yaml_implicit_resolvers.get(first, []),
-            *CSafeDumper.yaml_implicit_resolvers.get(first, []),
-        ]
-        for first in {*_Loader.yaml_implicit_resolvers, *CSafeDumper.yaml_implicit_resolvers}
-    }
-
-    def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002 - PyYAML's own protocol
-        return True
+    def __init__(self, text: str) -> None:
+        CParser.__init__(self, text)
+        _Resolver.__init__(self)
 
 
-class _PythonLoader(yaml.SafeLoader):
+class _PythonLoader(yaml.BaseLoader, _Resolver):
     """A pure-Python loader that allows redefined anchors, which are valid YAML."""
-
-    yaml_implicit_resolvers = _Loader.yaml_implicit_resolvers
-    bool_values = _Loader.bool_values
 
     def compose_node(self, parent: Node | None, index: Any) -> Node:
         event = self.peek_event()  # type: ignore[no-untyped-call]
@@ -80,46 +67,61 @@ class _PythonLoader(yaml.SafeLoader):
         return super().compose_node(parent, index)
 
 
-def _construct_scalar(loader: Any, node: Node) -> Any:
-    """Build a value as PyYAML does, but raise a YAMLError for one such as `!!bool maybe`."""
+class _Constructor(SafeConstructor):
+    """Turns nodes into values."""
+
+    def construct_plain(self, node: Any) -> Any:
+        """Build a boolean or a number. Raises a YAMLError for one such as `!!bool maybe`."""
+        value = read_plain(self.construct_scalar(node))
+        if node.tag == _TAGS[float] and type(value) is int:
+            return float(value)
+        if node.tag != _TAGS[type(value)]:
+            problem = f"expected a valid {node.tag.rpartition(':')[2]}"
+            raise ConstructorError(problem=problem, problem_mark=node.start_mark)
+        return value
+
+
+for _type in (bool, int, float):
+    _Constructor.add_constructor(_TAGS[_type], _Constructor.construct_plain)
+# `<<` merges only as a key. As a value, it is text, and so is a date.
+for _tag in (_MERGE, "tag:yaml.org,2002:timestamp"):
+    _Constructor.add_constructor(_tag, _Constructor.construct_yaml_str)
+
+
+class _Dumper(CSafeDumper):
+    """A dumper that quotes any string that Go or PyYAML would read as another type."""
+
+    def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> Any:
+        tag = super().resolve(kind, value, implicit)  # type: ignore[no-untyped-call]
+        return _TAGS[type(read_plain(value))] if tag == _TAGS[str] and implicit[0] else tag
+
+    def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002 - PyYAML's own protocol
+        return True
+
+
+def _compose(text: str, count: int | None = None) -> list[Node]:
+    """Parse the first `count` documents, or all. Fall back to Python if an anchor is redefined."""
     try:
-        value = yaml.SafeLoader.yaml_constructors[node.tag](loader, node)
-    except (AttributeError, LookupError, ValueError) as error:
-        problem = f"expected a valid {node.tag.rpartition(':')[2]}"
-        raise ConstructorError(problem=problem, problem_mark=node.start_mark) from error
-
-    # Go reads a number that is too large for a float as text, such as the hash 463e788500.
-    is_too_large = value in (inf, -inf) and "inf" not in node.value.lower()
-    return node.value if is_too_large else value
-
-
-for _tag in (*_PLAIN, "tag:yaml.org,2002:timestamp"):
-    _Loader.add_constructor(_tag, _construct_scalar)
-    _PythonLoader.add_constructor(_tag, _construct_scalar)
-
-for _loader in (_Loader, _PythonLoader):
-    # `<<` merges only as a key. As a value, Go reads it as text.
-    _loader.add_constructor("tag:yaml.org,2002:merge", lambda _, node: node.value)
-
-
-def _with_loader(read: Callable[[Any], _Result]) -> _Result:
-    """Use the C loader, and fall back to Python if an anchor is redefined."""
-    try:
-        return read(_Loader)
+        nodes = [*islice(yaml.compose_all(text, Loader=_Loader), count)]
     except ComposerError as error:
         if "duplicate anchor" not in str(error):
             raise
-        return read(_PythonLoader)
+        nodes = [*islice(yaml.compose_all(text, Loader=_PythonLoader), count)]
+    return nodes
+
+
+def _construct(node: Node) -> Any:
+    return _Constructor().construct_document(node)  # type: ignore[no-untyped-call]
 
 
 def load(text: str) -> Any:
-    """Parse one document. Raises yaml.YAMLError."""
-    return _with_loader(lambda loader: yaml.load(text, Loader=loader))  # noqa: S506 - safe loaders
+    """Parse the first document and ignore the rest, as Helm does. Raises yaml.YAMLError."""
+    return next(map(_construct, _compose(text, 1)), None)
 
 
 def load_all(text: str) -> list[Any]:
     """Parse every document. Raises yaml.YAMLError."""
-    return _with_loader(lambda loader: list(yaml.load_all(text, Loader=loader)))
+    return [*map(_construct, _compose(text))]
 
 
 def has_excessive_aliasing(body: Any) -> bool:
@@ -148,10 +150,6 @@ def has_excessive_aliasing(body: Any) -> bool:
     return total > 1000 and (total - written_nodes) / total > allowed
 
 
-def _compose_all(text: str) -> list[Node]:
-    return _with_loader(lambda loader: list(yaml.compose_all(text, Loader=loader)))
-
-
 def dump(body: Any, *, wraps: bool = True) -> str:
     """Serialize one document, keeping the order of keys."""
     width = None if wraps else _UNLIMITED
@@ -175,7 +173,7 @@ def line_of(text: str, path: Sequence[str | int]) -> int:
 
 def lines_along(text: str, path: Sequence[str | int]) -> Iterator[int]:
     """Yield the 1-based line of each step of `path`, as far as the path exists."""
-    nodes = _compose_all(text)
+    nodes = _compose(text)
     for step in path:
         children = [child for node in nodes if (child := _child(node, step))]
         if not children:
@@ -209,7 +207,7 @@ def duplicate_keys(text: str) -> list[DuplicateKey]:
 
     The merge key `<<` may be repeated. Raises yaml.YAMLError.
     """
-    nodes = _compose_all(text)
+    nodes = _compose(text)
     return [duplicate for node in nodes for duplicate in _find_duplicates(node)]
 
 

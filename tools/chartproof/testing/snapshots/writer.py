@@ -10,6 +10,8 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
+from chartproof.scalars import read_plain
+
 _KEY_ORDER = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metadata", "name"))}
 _INDENT = "  "
 _PLAIN = re.compile(r"(?:--?[a-z]|[\w./])[\w./@+=~%$,()-]*(?:(?: +|:+)[\w./@+=~%$,()-]+)*")
@@ -98,6 +100,7 @@ def _format_string(text: str) -> str:
         _PLAIN.fullmatch(text)
         and text.lower() not in _RESERVED_WORDS
         and not _NUMERIC.fullmatch(text)
+        and read_plain(text) == text
     ):
         return text
     if text.isprintable():
