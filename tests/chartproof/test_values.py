@@ -126,7 +126,7 @@ def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
         ("just words\n", ": expected a mapping, found a scalar"),
         (
             "a: 1\n--- {b: 2}\n",
-            ":2:5: expected only a comment after ---, found {b: 2}\n     2 | --- {b: 2}",
+            ":2:5: expected only a comment after ---\n     2 | --- {b: 2}",
         ),
     ],
 )
@@ -153,7 +153,7 @@ def test_later_documents_override_earlier_ones(tmp_path: Path) -> None:
 
 def test_binary_values_file_is_refused(tmp_path: Path) -> None:
     (tmp_path / "values.yaml").write_bytes(b"\xff\xfe\x00")
-    with pytest.raises(InputError, match=r"values\.yaml: not UTF-8 text$"):
+    with pytest.raises(InputError, match=r"values\.yaml: not UTF-8 text\. Save it as UTF-8$"):
         load_values([tmp_path / "values.yaml"])
 
 

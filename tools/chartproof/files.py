@@ -1,9 +1,31 @@
-"""Writing in untrusted folders, where a symlink could point anywhere."""
+"""Reading files of a limited size, and writing where a symlink could point anywhere."""
 
 import os
 from pathlib import Path
 
+from chartproof.errors import InputError
+
 PART = ".part"
+MAX_MIB = 50
+"""The limit for files that programs write, such as index.yaml."""
+MAX_HANDWRITTEN_MIB = 5
+"""The limit for values and settings. It is Helm's limit for a file in a chart."""
+
+
+def read(file: Path, max_mib: int = MAX_MIB) -> bytes:
+    """Read a file or a pipe. Raises InputError."""
+    try:
+        with file.open("rb") as opened:
+            content = opened.read((max_mib << 20) + 1)
+    except OSError as error:
+        raise InputError(f"{file}: {error.strerror}") from error
+
+    if len(content) > max_mib << 20:
+        raise InputError(
+            f"{file}: is larger than the limit of {max_mib} MiB."
+            " Check that it is the right file, or make it smaller"
+        )
+    return content
 
 
 def write(file: Path, content: bytes) -> None:

@@ -2,6 +2,8 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from io import BytesIO, TextIOWrapper
 from itertools import islice
 from pathlib import Path
 from types import NoneType
@@ -16,6 +18,7 @@ from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 from yaml.resolver import BaseResolver
 
+from chartproof import files
 from chartproof.errors import SECRET_NAME, InputError
 from chartproof.paths import FieldPath
 from chartproof.scalars import read_plain
@@ -37,6 +40,9 @@ _SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNOREC
 
 Syntax errors on such lines are common, because an unquoted password may start with `*` or `@`.
 """
+_LINE_WITH_BOM = "\n\ufeff"
+"""Joining two files can leave a byte order mark at the start of a line."""
+NOT_UTF8 = "not UTF-8 text. Save it as UTF-8"
 TOO_DEEP = "is nested too deeply"
 
 
@@ -163,6 +169,16 @@ def dump_sorted(body: Any) -> str:
     return text
 
 
+def _outline(text: str) -> list[Node]:
+    """Parse a text that Helm has accepted, to find lines in it.
+
+    Return [] for the few texts that only Helm can parse.
+    """
+    with suppress(yaml.YAMLError):
+        return _compose(text.replace(_LINE_WITH_BOM, "\n"))
+    return []
+
+
 def line_of(text: str, path: Sequence[str | int]) -> int:
     """Return the 1-based line of `path` in the last document of `text` that has it.
 
@@ -173,7 +189,7 @@ def line_of(text: str, path: Sequence[str | int]) -> int:
 
 def lines_along(text: str, path: Sequence[str | int]) -> Iterator[int]:
     """Yield the 1-based line of each step of `path`, as far as the path exists."""
-    nodes = _compose(text)
+    nodes = _outline(text)
     for step in path:
         children = [child for node in nodes if (child := _child(node, step))]
         if not children:
@@ -205,9 +221,9 @@ class DuplicateKey(NamedTuple):
 def duplicate_keys(text: str) -> list[DuplicateKey]:
     """Find duplicate keys in all documents of `text`.
 
-    The merge key `<<` may be repeated. Raises yaml.YAMLError.
+    The merge key `<<` may be repeated.
     """
-    nodes = _compose(text)
+    nodes = _outline(text)
     return [duplicate for node in nodes for duplicate in _find_duplicates(node)]
 
 
@@ -239,34 +255,17 @@ class Problem(NamedTuple):
         return "\n".join(filter(None, [f"{place}: {self.problem}", quote(text, self.line)]))
 
 
-def read_text(file: Path) -> str:
-    """Read a file, removing any byte order mark and converting line endings to LF.
-
-    Raises InputError.
-    """
-    return _normalize(read_verbatim(file))
+def read_text(file: Path, max_mib: int = files.MAX_MIB) -> str:
+    """Read a file and `decode` it. Raises InputError."""
+    return decode(files.read(file, max_mib), file)
 
 
 def decode(content: bytes, file: Path) -> str:
-    """Decode the bytes that were read from `file`, like `read_text`. Raises InputError."""
+    """Decode UTF-8, without a byte order mark and with LF line endings. Raises InputError."""
     try:
-        return _normalize(content.decode())
+        return TextIOWrapper(BytesIO(content), "utf-8-sig").read()
     except UnicodeDecodeError as error:
-        raise InputError(f"{file}: not UTF-8 text") from error
-
-
-def _normalize(text: str) -> str:
-    return re.sub("\r\n?", "\n", text.removeprefix("\ufeff"))
-
-
-def read_verbatim(file: Path) -> str:
-    """Read a UTF-8 file verbatim. Raises InputError."""
-    try:
-        return file.read_bytes().decode()
-    except OSError as error:
-        raise InputError(f"{file}: {error.strerror}") from error
-    except UnicodeDecodeError as error:
-        raise InputError(f"{file}: not UTF-8 text") from error
+        raise InputError(f"{file}: {NOT_UTF8}") from error
 
 
 def find_problem(text: str) -> Problem | None:
@@ -274,8 +273,7 @@ def find_problem(text: str) -> Problem | None:
     try:
         for document in load_all(text):
             if not isinstance(document, dict | None):
-                found = "a list" if isinstance(document, list) else "a scalar"
-                return Problem(0, 0, f"expected a mapping, found {found}")
+                return _describe_non_mapping(document)
             if "*" in text and has_excessive_aliasing(document):
                 return Problem(0, 0, "excessive aliasing")
     except RecursionError:
@@ -283,6 +281,11 @@ def find_problem(text: str) -> Problem | None:
     except yaml.YAMLError as error:
         return _locate_error(error, text)
     return None
+
+
+def _describe_non_mapping(document: Any) -> Problem:
+    found = "a list" if isinstance(document, list) else "a scalar"
+    return Problem(0, 0, f"expected a mapping, found {found}")
 
 
 def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
@@ -302,6 +305,33 @@ def validate(text: str, file: object) -> None:
     """Raise InputError, with `file` and the line, unless all documents of `text` are mappings."""
     if problem := find_problem(text):
         raise InputError(problem.format(file, _SECRET_VALUE.sub(r"\1 (hidden)", text)))
+
+
+def explain_refusal(text: str, file: object) -> None:
+    """Raise InputError for the likely reason why Helm refuses a text, if there is one."""
+    validate(text.replace(_LINE_WITH_BOM, "\n"), file)
+    if _LINE_WITH_BOM in text:
+        line = text.partition(_LINE_WITH_BOM)[0].count("\n") + 2
+        raise InputError(f"{file}:{line}: has a byte order mark, which is invisible. Remove it")
+
+
+def load_mapping(text: str, file: object) -> dict[Any, Any]:
+    """Parse a file that has one mapping, apart from empty documents. Raises InputError."""
+    text = text.replace(_LINE_WITH_BOM, "\n")
+    try:
+        nodes = [node for node in _compose(text) if node.tag != _TAGS[NoneType]]
+        bodies = [*map(_construct, nodes)] or [{}]
+    except yaml.YAMLError as error:
+        raise InputError(_locate_error(error, text).format(file, text)) from error
+
+    if not isinstance(bodies[0], dict):
+        raise InputError(_describe_non_mapping(bodies[0]).format(file, text))
+    if len(nodes) > 1:
+        raise InputError(
+            f"{file}:{nodes[1].start_mark.line + 1}: expected one YAML document, found a second."
+            " Remove the --- above this line"
+        )
+    return bodies[0]
 
 
 def quote(text: str, line: int) -> str:

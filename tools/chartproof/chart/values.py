@@ -12,13 +12,14 @@ from typing import Any, NamedTuple
 from chartproof import yamlio
 from chartproof.chart.helm import helm_sdk
 from chartproof.errors import InputError
+from chartproof.files import MAX_HANDWRITTEN_MIB
+from chartproof.files import read as read_bytes
 from chartproof.paths import FieldPath
 
 _ASSIGNMENT = re.compile(
     r"(?P<path>(?:\\.|[^\\=])*)=(?P<value>\{(?:\\.|[^\\}])*\}|(?:\\.|[^\\,])*),?", re.DOTALL
 )
-_SEPARATOR = re.compile(r"^---[ \t]*(?:#.*)?$", re.MULTILINE)
-_TEXT_AFTER_SEPARATOR = re.compile(r"^---[ \t]*([^\s#].*)$", re.MULTILINE)
+_TEXT_AFTER_SEPARATOR = re.compile(r"^---[ \t]*([^\s#])", re.MULTILINE)
 _STEP = re.compile(r"\[(?P<index>\d+)\]|\.?(?P<key>(?:\\.|[^\\.\[])+)", re.DOTALL)
 
 
@@ -58,7 +59,12 @@ def _read_set_files(expression: str) -> Iterator[SetFile]:
         raise InputError(f"--set-file {expression}: {error}") from error
 
     for match in _ASSIGNMENT.finditer(expression):
-        yield SetFile(match["path"], yamlio.read_verbatim(Path(match["value"])))
+        file = Path(match["value"])
+        try:
+            text = read_bytes(file, MAX_HANDWRITTEN_MIB).decode()  # Helm passes it on unchanged.
+        except UnicodeDecodeError as error:
+            raise InputError(f"{file}: {yamlio.NOT_UTF8}") from error
+        yield SetFile(match["path"], text)
 
 
 def load_values(
@@ -114,29 +120,28 @@ def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[s
 
 def read(file: Path) -> dict[str, Any]:
     """Read a values file. Raises InputError with file:line:column."""
-    text = yamlio.read_text(file)
-    if match := _TEXT_AFTER_SEPARATOR.search(text):
-        line = text.count("\n", 0, match.start()) + 1
-        column = match.start(1) - match.start() + 1
-        message = f"expected only a comment after ---, found {match[1]}"
-        raise InputError(yamlio.Problem(line, column, message).format(file, text))
-
+    content = read_bytes(file, MAX_HANDWRITTEN_MIB)
+    text = yamlio.decode(content, file)
     try:
-        return parse(text)
+        return parse(content.decode())
     except helm_sdk.ValuesRefusedError as error:
-        yamlio.validate(text, file)  # Prefer PyYAML's error to Helm's: it has the line number.
+        # Prefer our errors to Helm's, because they have the line and column.
+        _check_separators(text, file)
+        yamlio.explain_refusal(text, file)
         raise InputError(f"{file}: {error}") from error
 
 
-def parse(text: str) -> dict[str, Any]:
-    """Parse a values file. Later documents override earlier ones, as in Helm 4.
+def _check_separators(text: str, file: Path) -> None:
+    if match := _TEXT_AFTER_SEPARATOR.search(text):
+        line = text.count("\n", 0, match.start()) + 1
+        column = match.start(1) - match.start() + 1
+        problem = yamlio.Problem(line, column, "expected only a comment after ---")
+        raise InputError(problem.format(file, text))
 
-    Raises SdkError.
-    """
-    values: dict[str, Any] = {}
-    for document in _SEPARATOR.split(text):
-        values = merge(values, helm_sdk.parse_values(document))
-    return values
+
+def parse(text: str) -> dict[str, Any]:
+    """Parse the text of a values file. Later documents override earlier ones. Raises SdkError."""
+    return helm_sdk.parse_values(text)
 
 
 def set_values(values: Mapping[str, Any], override: Override) -> dict[str, Any]:

@@ -14,7 +14,7 @@ from chartproof.chart.case_generation.changes import is_generated
 from chartproof.chart.config.file import DEFAULTS, NO_VALUES
 from chartproof.chart.config.node import Node
 from chartproof.errors import ProblemKind
-from chartproof.files import write
+from chartproof.files import MAX_MIB, write
 from chartproof.lint.findings import Finding, Severity
 from chartproof.workspace import Workspace
 
@@ -49,7 +49,8 @@ class Baseline:
     def __init__(self, root: Path) -> None:
         self._root = root
         self.file = Path(os.path.relpath(root / BASELINE_FILE))
-        charts = Node.read(self.file).entries() if Workspace(root).find(self.file) else {}
+        exists = Workspace(root).find(self.file)
+        charts = Node.read(self.file, MAX_MIB).entries() if exists else {}
         self._entries = {
             chart: [_read_entry(item) for item in node.items()] for chart, node in charts.items()
         }

@@ -62,8 +62,7 @@ def _read_index(file: Path) -> Index:
         return {"apiVersion": "v1", "entries": {}}
 
     text = yamlio.read_text(file)
-    yamlio.validate(text, str(file))
-    index = Node(file, text, yamlio.load(text) or {})
+    index = Node(file, text, yamlio.load_mapping(text, file))
     charts = index.entries().get("entries")
     if index.value.get("apiVersion") != "v1":
         raise index.error(f"apiVersion is {index.value.get('apiVersion')!r}, expected v1")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from chartproof import yamlio
+from chartproof import files, yamlio
 from chartproof.errors import InputError, nearest
 from chartproof.paths import FieldPath, format_path
 
@@ -22,11 +22,10 @@ class Node:
     path: FieldPath = ()
 
     @classmethod
-    def read(cls, file: Path) -> Node:
+    def read(cls, file: Path, max_mib: int = files.MAX_HANDWRITTEN_MIB) -> Node:
         """Read a file whose root is a mapping; an empty one is an empty mapping."""
-        text = yamlio.read_text(file)
-        yamlio.validate(text, file)
-        node = cls(file, text, yamlio.load(text) or {})
+        text = yamlio.read_text(file, max_mib)
+        node = cls(file, text, yamlio.load_mapping(text, file))
 
         for duplicate in yamlio.duplicate_keys(text):
             name = format_path(duplicate.path)

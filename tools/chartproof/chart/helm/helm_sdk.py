@@ -31,6 +31,8 @@ from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
 if TYPE_CHECKING:
     from helm_python import Chart, Config
 
+_ANY_CHART = b"{apiVersion: v2, name: chart, version: 0.0.0}"
+
 
 class SdkError(ChartproofError):
     """A failure with Helm's original message."""
@@ -271,10 +273,18 @@ def helm_version() -> str:
 
 
 def parse_values(text: str) -> dict[str, Any]:
-    """Read the text of a values file."""
-    with _sdk() as helm:
-        values: dict[str, Any] = helm.values_from_yaml(text)
-        return values
+    """Read a values file as the Helm CLI does.
+
+    The SDK's own function reads only one document, and adds no final newline. So load the file as
+    the values.yaml of a chart.
+    """
+    files = {"chart/Chart.yaml": _ANY_CHART, "chart/values.yaml": text.encode()}
+    archive = pack_files(files.items())
+    try:
+        with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
+            return dict(chart.values or {})
+    except SdkError as error:
+        raise ValuesRefusedError(str(error).removeprefix("cannot load values.yaml: ")) from error
 
 
 def parse_set(expression: str) -> dict[str, Any]:

@@ -66,7 +66,8 @@ class Manifest:
     def pickled_body(self) -> bytes:
         """The parsed object as a pickle, which equal documents share. Raises ManifestError."""
         try:
-            return _parse_and_pickle(self.text)
+            # Helm appends a newline to each document, which a final block scalar keeps.
+            return _parse_and_pickle(f"{self.text}\n")
         except yaml.YAMLError as error:
             raise self._invalid_yaml() from error
 

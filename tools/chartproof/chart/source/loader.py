@@ -347,11 +347,9 @@ def _pack(
 
 
 def explain_unreadable(path: Path, files: Mapping[str, bytes], reason: str) -> str:
-    """Explain why Helm can't load a chart, with file and line if possible. Raises InputError."""
+    """Explain why Helm can't load a chart. Raises InputError for invalid YAML, with its line."""
     for name in ("Chart.yaml", "values.yaml"):
-        text = yamlio.decode(files.get(name, b""), path / name)
-        if problem := yamlio.find_problem(text):
-            return problem.format(path / name, text)
+        yamlio.explain_refusal(yamlio.decode(files.get(name, b""), path / name), path / name)
 
     if ".helmignore" in files and ("pattern" in reason or "double-star" in reason):
         ignore = path / ".helmignore"

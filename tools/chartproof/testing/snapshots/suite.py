@@ -11,6 +11,7 @@ from functools import cached_property
 from itertools import chain
 from pathlib import Path
 
+from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import all_cases
@@ -37,7 +38,7 @@ DEFAULT = "default"
 
 It renders the chart's defaults, unless the chart defines a case of this name.
 """
-_VALUES_LINE = re.compile(rb"^ *(?!#|---\s*$|\{\})\S", re.MULTILINE)
+_VALUES_LINE = re.compile(r"^ *(?!#|---\s*(?:#|$)|\.\.\.|\{\})\S", re.MULTILINE)
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
 
@@ -245,4 +246,4 @@ def _overrides(case: Case, defaults: Case) -> bool:
     """
     if case.sets or case.inline or case.options != defaults.options:
         return True
-    return any(_VALUES_LINE.search(file.read_bytes()) for file in case.files)
+    return any(_VALUES_LINE.search(yamlio.read_text(file)) for file in case.files)
