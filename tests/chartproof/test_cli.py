@@ -161,10 +161,13 @@ def test_render_can_skip_the_schema(run: Run) -> None:
     assert (run(*typo).code, run(*typo, "--skip-schema-validation").code) == (2, 0)
 
 
-def test_deeply_nested_output_is_an_input_error(run: Run, tmp_path: Path) -> None:
+def test_deeply_nested_output_is_refused_with_its_template(run: Run, tmp_path: Path) -> None:
     deep = shutil.copytree(CHARTS / "notes", tmp_path / "chart")
     (deep / "templates/one.yaml").write_text("{kind: Secret, a: " * 990 + "1" + "}" * 990)
-    assert run("lint", deep) == (2, "", "the chart's values or objects are nested too deeply\n")
+    code, out, _ = run("lint", deep)
+    assert code == 1
+    assert "templates/one.yaml" in out
+    assert "is nested more than 100 levels deep" in out
 
 
 def test_lint_tries_only_the_values_it_is_given(run: Run) -> None:

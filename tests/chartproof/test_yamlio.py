@@ -5,6 +5,7 @@ from math import inf
 import pytest
 
 from chartproof import yamlio
+from chartproof.yaml_limits import LimitError
 
 
 @pytest.mark.parametrize(
@@ -18,12 +19,6 @@ from chartproof import yamlio
 )
 def test_plain_scalars_are_parsed_as_kubernetes_parses_them(text: str, body: list[object]) -> None:
     assert list(yamlio.load(text).values()) == body
-
-
-def test_aliases_are_not_expanded_on_load() -> None:
-    levels = ["a0: &a0 [x, x]"]
-    levels += [f"a{n}: &a{n} [*a{n - 1}, *a{n - 1}, *a{n - 1}, *a{n - 1}]" for n in range(1, 30)]
-    assert len(yamlio.load("\n".join(levels))) == 30
 
 
 @pytest.mark.parametrize("text", ["y", "N", "off", "0o17", "1e3", "2020-01-01", "=", "1:30", "~"])
@@ -40,10 +35,12 @@ def test_redefined_anchor_is_accepted() -> None:
 
 def test_excessive_aliasing_is_detected() -> None:
     levels = [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]" for n in range(1, 8)]
-    assert yamlio.has_excessive_aliasing(yamlio.load("\n".join(["a0: &a0 [x]", *levels])))
-    assert yamlio.has_excessive_aliasing(yamlio.load("a: &a\n  b: [*a]"))
-    assert not yamlio.has_excessive_aliasing(yamlio.load("a: &a {b: [1, 2]}\nc: [*a, *a]"))
-    assert not yamlio.has_excessive_aliasing({"a": list(range(5000))})
+    for bomb in ("\n".join(["a0: &a0 [x]", *levels]), "a: &a\n  b: [*a]"):
+        with pytest.raises(LimitError, match="excessive aliasing"):
+            yamlio.load(bomb)
+
+    assert yamlio.load("a: &a {b: [1, 2]}\nc: [*a, *a]")["c"] == [{"b": [1, 2]}] * 2
+    assert len(yamlio.load(f"a: &a 1\nb: [*a, {'1, ' * 5000}]")["b"]) == 5001
 
 
 @pytest.mark.parametrize(("path", "line"), [("ab", 1), ("ac", 4), ("d", 5), ("x", 1)])

@@ -103,7 +103,10 @@ class InputError(ChartproofError):
 
 @contextmanager
 def user_errors() -> Iterator[None]:
-    """Convert RecursionError and OSError, which bad input can cause anywhere, to user errors."""
+    """Convert RecursionError and OSError, which bad input can cause anywhere, to user errors.
+
+    The TimeoutError of a render is an OSError too.
+    """
     try:
         yield
     except RecursionError as error:

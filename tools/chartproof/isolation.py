@@ -1,6 +1,6 @@
 """Runs work in child processes, so that a chart that crashes Helm doesn't stop the other charts.
 
-Starting a process costs more than testing a chart, so each process is reused until it crashes.
+Starting a process costs more than testing a chart, so each process is reused until a chart fails.
 """
 
 import os
@@ -87,13 +87,17 @@ def _call_in_child(
         children[thread] = Child()
 
     try:
-        return children[thread].call(partial(work, chart))
+        result = children[thread].call(partial(work, chart))
     except subprocess.CalledProcessError as crash:
         children.pop(thread).close()
         return ChartproofError(
             f"{chart}: chartproof crashed with exit code {crash.returncode};"
             " to see why, run the command for this chart alone"
         )
+
+    if isinstance(result, ChartproofError):
+        children.pop(thread).close()  # It may still be busy with a render that ran out of time.
+    return result
 
 
 def _main() -> None:

@@ -9,6 +9,7 @@ from typing import TypeVar
 
 import yaml
 
+from chartproof import yamlio
 from chartproof.paths import FieldPath, Item, format_path
 
 T = TypeVar("T")
@@ -102,7 +103,7 @@ def paths_of_lines(text: str) -> list[FieldPath]:
     """
     paths: list[FieldPath] = [()] * len(text.splitlines())
     try:
-        documents = list(yaml.compose_all(text, Loader=yaml.CSafeLoader))
+        documents = yamlio.compose(text)
     except yaml.YAMLError:
         return paths
 

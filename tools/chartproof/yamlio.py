@@ -18,7 +18,7 @@ from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 from yaml.resolver import BaseResolver
 
-from chartproof import files
+from chartproof import files, yaml_limits
 from chartproof.errors import SECRET_NAME, InputError
 from chartproof.paths import FieldPath
 from chartproof.scalars import read_plain
@@ -31,7 +31,6 @@ _TAGS = {
     NoneType: "tag:yaml.org,2002:null",
 }
 _MERGE = "tag:yaml.org,2002:merge"
-_CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
 _MAX_QUOTED_LENGTH = 1000
@@ -47,7 +46,20 @@ TOO_DEEP = "is nested too deeply"
 
 
 class _Resolver(BaseResolver):
-    """Gives each unquoted scalar the type that it has in Go."""
+    """Gives each unquoted scalar the type that it has in Go, and limits the depth.
+
+    libyaml's parser calls these methods for every node. Without a limit, it overflows its stack.
+    """
+
+    _depth = 0
+
+    def descend_resolver(self, parent: Node | None, index: Any) -> None:  # noqa: ARG002 - PyYAML's
+        if parent:
+            yaml_limits.check_depth(self._depth, parent)
+        self._depth += 1
+
+    def ascend_resolver(self) -> None:
+        self._depth -= 1
 
     def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> Any:
         if kind is ScalarNode and implicit[0]:
@@ -105,14 +117,17 @@ class _Dumper(CSafeDumper):
         return True
 
 
-def _compose(text: str, count: int | None = None) -> list[Node]:
-    """Parse the first `count` documents, or all. Fall back to Python if an anchor is redefined."""
+def compose(text: str, count: int | None = None) -> list[Node]:
+    """Parse the first `count` documents, or all, into nodes. Raises yaml.YAMLError."""
     try:
         nodes = [*islice(yaml.compose_all(text, Loader=_Loader), count)]
     except ComposerError as error:
         if "duplicate anchor" not in str(error):
             raise
         nodes = [*islice(yaml.compose_all(text, Loader=_PythonLoader), count)]
+
+    if "&" in text and "*" in text:
+        yaml_limits.check_aliases(nodes, text)
     return nodes
 
 
@@ -122,38 +137,22 @@ def _construct(node: Node) -> Any:
 
 def load(text: str) -> Any:
     """Parse the first document and ignore the rest, as Helm does. Raises yaml.YAMLError."""
-    return next(map(_construct, _compose(text, 1)), None)
+    return next(map(_construct, compose(text, 1)), None)
 
 
 def load_all(text: str) -> list[Any]:
     """Parse every document. Raises yaml.YAMLError."""
-    return [*map(_construct, _compose(text))]
+    return [*map(_construct, compose(text))]
 
 
-def has_excessive_aliasing(body: Any) -> bool:
-    """Check for excessive aliasing (a YAML bomb), using the limits of Helm's parser.
-
-    In a document of up to 400,000 nodes, 99% may come from aliases. That share falls to 10% at
-    4 million nodes. See decode.go in gopkg.in/yaml.v3. Cycles always exceed the limit.
-    """
-    sizes: dict[int, int] = {}
-    written_nodes = 0
-
-    def size(node: Any) -> int:
-        nonlocal written_nodes
-        if not isinstance(node, dict | list):
-            return 1
-
-        if id(node) not in sizes:
-            children = node.values() if isinstance(node, dict) else node
-            written_nodes += 1 + sum(not isinstance(child, dict | list) for child in children)
-            sizes[id(node)] = _CYCLE_SIZE  # If a cycle leads back to this node, it counts as huge.
-            sizes[id(node)] = 1 + sum(map(size, children))
-        return sizes[id(node)]
-
-    total = size(body)
-    allowed = 0.99 - 0.89 * min(max(total - 400_000, 0) / 3_600_000, 1)
-    return total > 1000 and (total - written_nodes) / total > allowed
+def check_limits(text: str, file: object) -> None:
+    """Raise InputError if a text exceeds a limit of `yaml_limits`. Leave its syntax to Helm."""
+    try:
+        compose(text.replace(_LINE_WITH_BOM, "\n"))
+    except yaml_limits.LimitError as error:
+        raise InputError(_locate_error(error, text).format(file, text)) from error
+    except yaml.YAMLError:
+        return
 
 
 def dump(body: Any, *, wraps: bool = True) -> str:
@@ -175,7 +174,7 @@ def _outline(text: str) -> list[Node]:
     Return [] for the few texts that only Helm can parse.
     """
     with suppress(yaml.YAMLError):
-        return _compose(text.replace(_LINE_WITH_BOM, "\n"))
+        return compose(text.replace(_LINE_WITH_BOM, "\n"))
     return []
 
 
@@ -274,10 +273,6 @@ def find_problem(text: str) -> Problem | None:
         for document in load_all(text):
             if not isinstance(document, dict | None):
                 return _describe_non_mapping(document)
-            if "*" in text and has_excessive_aliasing(document):
-                return Problem(0, 0, "excessive aliasing")
-    except RecursionError:
-        return Problem(0, 0, TOO_DEEP)
     except yaml.YAMLError as error:
         return _locate_error(error, text)
     return None
@@ -319,7 +314,7 @@ def load_mapping(text: str, file: object) -> dict[Any, Any]:
     """Parse a file that has one mapping, apart from empty documents. Raises InputError."""
     text = text.replace(_LINE_WITH_BOM, "\n")
     try:
-        nodes = [node for node in _compose(text) if node.tag != _TAGS[NoneType]]
+        nodes = [node for node in compose(text) if node.tag != _TAGS[NoneType]]
         bodies = [*map(_construct, nodes)] or [{}]
     except yaml.YAMLError as error:
         raise InputError(_locate_error(error, text).format(file, text)) from error

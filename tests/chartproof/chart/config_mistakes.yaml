@@ -110,4 +110,6 @@
     1: masks[0].paths: expected a JSON pointer such as /data/password, found 'data.password'
 - file: |
     cases: &it {ha: *it}
-  message: " excessive aliasing"
+  message: |-
+    1:8: excessive aliasing: its aliases expand to too much data. Use fewer aliases
+         1 | cases: &it {ha: *it}

@@ -122,6 +122,7 @@ def read(file: Path) -> dict[str, Any]:
     """Read a values file. Raises InputError with file:line:column."""
     content = read_bytes(file, MAX_HANDWRITTEN_MIB)
     text = yamlio.decode(content, file)
+    yamlio.check_limits(text, file)
     try:
         return parse(content.decode())
     except helm_sdk.ValuesRefusedError as error:

@@ -69,6 +69,9 @@ class Case:
     object_files: tuple[Path, ...] = ()
     is_environment: bool = False
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "options", replace(self.options, case=self.name))
+
     @cached_property
     def values(self) -> dict[str, Any]:
         """The result of merging `files`, `inline` and `sets`. Raises InputError."""

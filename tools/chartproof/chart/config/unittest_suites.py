@@ -22,6 +22,7 @@ from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.values import assign, merge, parse
 from chartproof.errors import InputError, did_you_mean
+from chartproof.files import MAX_HANDWRITTEN_MIB
 from chartproof.paths import FieldPath
 from chartproof.workspace import Workspace
 
@@ -70,7 +71,7 @@ def find_case(folder: Path, name: str) -> Case:
 def _read(workspace: Workspace, file: Path) -> str:
     """Read a file of the chart's project. Raises InputError."""
     workspace.resolve(file)
-    return yamlio.read_text(file)
+    return yamlio.read_text(file, MAX_HANDWRITTEN_MIB)
 
 
 def _all_cases(folder: Path) -> Iterator[Case]:

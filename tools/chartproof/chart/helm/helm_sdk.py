@@ -17,13 +17,13 @@ import threading
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import cache, lru_cache
+from functools import cache, lru_cache, partial
 from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from chartproof import yamlio
-from chartproof.chart.helm import saved_archive, whole_numbers
+from chartproof.chart.helm import saved_archive, time_limit, whole_numbers
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
@@ -185,13 +185,16 @@ def _render_with_capabilities(
         settings["kube_version"] = options.kube_version
 
     values_json, settings_json = json.dumps(values), json.dumps(settings)
+
+    def call(function: str, *handles: int) -> str:
+        in_helm = partial(_native.call_string, function, *handles, values_json, settings_json)
+        return time_limit.call(in_helm, options.case)
+
     if not options.objects:
-        return _native.call_string("helm_render", chart._raw(), values_json, settings_json)
+        return call("helm_render", chart._raw())
 
     with _fake_cluster(archive, values_json, options) as config:
-        return _native.call_string(
-            "helm_render_with_config", config._raw(), chart._raw(), values_json, settings_json
-        )
+        return call("helm_render_with_config", config._raw(), chart._raw())
 
 
 def _parse_output(text: str) -> dict[str, str]:

@@ -1,6 +1,6 @@
 """Render options."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 
 @dataclass(frozen=True)
@@ -9,7 +9,7 @@ class RenderOptions:
 
     `kube_version` is the cluster's version, and `api_versions` extend the built-in APIs.
     `is_upgrade` sets `.Release.IsUpgrade` instead of `.Release.IsInstall`. `objects` are JSON
-    documents for `lookup` to find.
+    documents for `lookup` to find. `case` only names the render if it runs out of time.
 
     Example:
         >>> options = RenderOptions(release="demo", namespace="staging")
@@ -24,3 +24,4 @@ class RenderOptions:
     is_upgrade: bool = False
     objects: tuple[str, ...] = ()
     revision: int = 1
+    case: str = field(default="", compare=False, repr=False)

@@ -227,7 +227,6 @@ def _parse_and_pickle(text: str) -> bytes:
     The pickle gives each Manifest its own copy, which a test may change.
     """
     body, *others = yamlio.load_all(text) or [None]
-    is_bomb = "*" in text and yamlio.has_excessive_aliasing(body)
-    if is_bomb or others or not isinstance(body, dict | None):
+    if others or not isinstance(body, dict | None):
         raise yaml.YAMLError  # `yamlio.find_problem` says which it is.
     return pickle.dumps(body or {})

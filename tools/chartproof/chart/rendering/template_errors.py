@@ -37,18 +37,19 @@ def explain(report: str, chart: Chart, error_class: type[ChartproofError]) -> Ch
     if not locations:
         return error_class(f"{chart.path}: {report.strip()}")
 
-    innermost, callers = locations[-1], locations[-2::-1]
+    innermost = locations[-1]
+    # A recursive `include` repeats the same calls a thousand times.
+    places = [*dict.fromkeys(_place(location, chart) for location in reversed(locations))]
     if report.startswith(_PARSE_ERROR):
-        callers = []
+        places = places[:1]
 
     details = [
         quote(chart.files.get(innermost["file"], ""), int(innermost["line"])),
         _hint_missing_value(report),
         _hint_missing_template(report, chart),
         _hint_missing_function(report),
-        *(f"  called from {_place(caller, chart)}" for caller in callers),
+        *(f"  called from {caller}" for caller in places[1:]),
     ]
-    places = [_place(location, chart) for location in (innermost, *callers)]
     return error_class(message(report), places=places, details=details)
 
 

@@ -21,6 +21,7 @@ from chartproof import yamlio
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import unpack_files
 from chartproof.errors import InputError
+from chartproof.files import MAX_HANDWRITTEN_MIB
 from chartproof.paths import each, fields
 from chartproof.workspace import Workspace
 
@@ -42,6 +43,7 @@ _ALWAYS_READ = {
     "values.yaml",
 }
 """Files that Helm may parse even if .helmignore lists them."""
+_PARSED_YAML = re.compile(r"(charts/[^/]+/)*(Chart|requirements|values)\.(yaml|lock)")
 
 
 @dataclass(frozen=True)
@@ -73,6 +75,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     """
     listing = Listing(folder)
     files = listing.read()
+    _check_limits(folder, files)
 
     parents = (*parents, listing.workspace.folder)
     dependencies = {}
@@ -119,6 +122,14 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
         name for name, source in dependencies.items() if _copy_differs(listing, name, source)
     )
     return Source(folder, archive, kept, dependencies, ignored, stale, differing)
+
+
+def _check_limits(folder: Path, files: Mapping[str, bytes]) -> None:
+    """Raise InputError if a YAML file that Helm would parse exceeds a limit."""
+    for name, content in files.items():
+        # Helm refuses a larger file before it parses anything.
+        if _PARSED_YAML.fullmatch(name) and len(content) <= MAX_HANDWRITTEN_MIB << 20:
+            yamlio.check_limits(content.decode(errors="replace"), folder / name)
 
 
 def _with_dependency(
@@ -180,7 +191,7 @@ def read_metadata(folder: Path) -> dict[str, Any]:
     metadata: dict[str, Any] = {}
     for name in ("Chart.yaml", "requirements.yaml"):
         file = Workspace(folder).find(folder / name)
-        text = yamlio.read_text(file) if file else ""
+        text = yamlio.read_text(file, MAX_HANDWRITTEN_MIB) if file else ""
         if not yamlio.find_problem(text):
             metadata |= fields(yamlio.load_all(text), 0)
     return metadata

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.errors import InputError
+from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import sanitize
 from chartproof.testing.snapshots.report import Change, Result, color_of, describe
 from chartproof.testing.snapshots.suite import DEFAULT, Suite
@@ -34,10 +34,14 @@ class SnapshotTest(pytest.Item):
     def runtest(self) -> None:
         """Compare the output with the snapshots, or update them with --chartproof-update."""
         update = self.config.getoption("--chartproof-update")
-        if update or self.case == DEFAULT:
-            self._check_masks(update=update)
+        try:
+            with user_errors():
+                if update or self.case == DEFAULT:
+                    self._check_masks(update=update)
+                result = self.suite.check(self.case, update=update)
+        except ChartproofError as error:
+            raise pytest.fail.Exception(str(error), pytrace=False) from None
 
-        result = self.suite.check(self.case, update=update)
         # Record the result for the terminal summary, as JSON so that xdist can send it between
         # processes. The summary doesn't use the changes.
         brief = replace(result, changes=())
@@ -63,11 +67,7 @@ class SnapshotTest(pytest.Item):
     def _check_masks(self, *, update: bool) -> None:
         """Fail if a mask matches nothing. Fail an update also if a broken case leaves that open."""
         tests = (item for item in self.session.items if isinstance(item, SnapshotTest))
-        try:
-            broken = self.suite.check_masks([it.case for it in tests if it.suite is self.suite])
-        except InputError as error:
-            raise pytest.fail.Exception(sanitize(str(error)), pytrace=False) from None
-
+        broken = self.suite.check_masks([it.case for it in tests if it.suite is self.suite])
         if broken and update:
             pytest.fail(sanitize(f"case {broken[0].case}: {broken[0].failure}"), pytrace=False)
 
