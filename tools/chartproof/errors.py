@@ -10,8 +10,6 @@ from typing import NamedTuple
 
 from chartproof.terminal import sanitize
 
-SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|secret)[_-]?key)"  # noqa: S105
-"""Matches the names of values that no message may show. Use it with re.IGNORECASE."""
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and is untested on macOS"
 VALUES_FOLDER_HINT = (
     "To test your values of a published chart, make a folder with these files:\n"

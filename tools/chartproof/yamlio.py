@@ -19,9 +19,10 @@ from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 from yaml.resolver import BaseResolver
 
 from chartproof import files, yaml_limits
-from chartproof.errors import SECRET_NAME, InputError
+from chartproof.errors import InputError
 from chartproof.paths import FieldPath
 from chartproof.scalars import read_plain
+from chartproof.secret_names import hide_secret
 
 _TAGS = {
     bool: "tag:yaml.org,2002:bool",
@@ -34,11 +35,8 @@ _MERGE = "tag:yaml.org,2002:merge"
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
 _MAX_QUOTED_LENGTH = 1000
-_SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNORECASE)
-"""Matches a password, to hide it when an error quotes its line.
-
-Syntax errors on such lines are common, because an unquoted password may start with `*` or `@`.
-"""
+_QUOTED_NAME = re.compile(r"\b(tag|alias|anchor|handle) ['\"].*")
+"""Matches a name in PyYAML's message. It may be an unquoted password that starts with `!`."""
 _LINE_WITH_BOM = "\n\ufeff"
 """Joining two files can leave a byte order mark at the start of a line."""
 NOT_UTF8 = "not UTF-8 text. Save it as UTF-8"
@@ -249,9 +247,11 @@ class Problem(NamedTuple):
     problem: str
 
     def format(self, file: object, text: str) -> str:
-        """Format it as `file:line:column: problem`, followed by the source line."""
+        """Format it as `file:line:column: problem`, followed by the line without any secret."""
         place = ":".join(str(part) for part in (file, self.line, self.column) if part)
-        return "\n".join(filter(None, [f"{place}: {self.problem}", quote(text, self.line)]))
+        return "\n".join(
+            filter(None, [f"{place}: {self.problem}", quote(text, self.line, hides=True)])
+        )
 
 
 def read_text(file: Path, max_mib: int = files.MAX_MIB) -> str:
@@ -285,7 +285,7 @@ def _describe_non_mapping(document: Any) -> Problem:
 
 def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
     mark = getattr(error, "problem_mark", None)
-    problem = getattr(error, "problem", None) or str(error)
+    problem = _QUOTED_NAME.sub(r"\1", getattr(error, "problem", None) or str(error))
     if mark is None:
         return Problem(0, 0, problem)
 
@@ -299,7 +299,7 @@ def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
 def validate(text: str, file: object) -> None:
     """Raise InputError, with `file` and the line, unless all documents of `text` are mappings."""
     if problem := find_problem(text):
-        raise InputError(problem.format(file, _SECRET_VALUE.sub(r"\1 (hidden)", text)))
+        raise InputError(problem.format(file, text))
 
 
 def explain_refusal(text: str, file: object) -> None:
@@ -329,11 +329,12 @@ def load_mapping(text: str, file: object) -> dict[Any, Any]:
     return bodies[0]
 
 
-def quote(text: str, line: int) -> str:
-    """Format a source line with its number, for an error message.
+def quote(text: str, line: int, *, hides: bool = False) -> str:
+    """Format a source line with its number, for an error message. `hides` hides a secret in it.
 
     Return "" for a very long line. Cutting it could split a secret that has yet to be hidden.
     """
     lines = text.splitlines()
-    is_quoted = 0 < line <= len(lines) and len(lines[line - 1]) <= _MAX_QUOTED_LENGTH
-    return f"{line:6} | {lines[line - 1]}" if is_quoted else ""
+    if not 0 < line <= len(lines) or len(lines[line - 1]) > _MAX_QUOTED_LENGTH:
+        return ""
+    return f"{line:6} | {hide_secret(lines, line - 1) if hides else lines[line - 1]}"

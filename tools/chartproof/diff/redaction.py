@@ -5,12 +5,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from chartproof.comparison import FieldChange
-from chartproof.kubernetes.exposed_secrets import SECRET_NAME, find_secrets
+from chartproof.kubernetes.exposed_secrets import find_secrets
 from chartproof.paths import FieldPath, Item
+from chartproof.secret_names import CREDENTIAL_NAME
 
 HIDDEN, HIDDEN_CHANGED = "(hidden)", "(hidden, changed)"
 _SECRET_DATA_FIELDS = ("data", "stringData")
-_SECRET_KEY = re.compile(r"secret[_-]?key$", re.IGNORECASE)
+_SECRET_KEY = re.compile(rf"(?:{CREDENTIAL_NAME}|secret[_-]?key)$", re.IGNORECASE)
 
 
 def redacted(kind: str, change: FieldChange) -> FieldChange:
@@ -32,7 +33,7 @@ def hidden_change(path: FieldPath, old: Any, new: Any) -> FieldChange:
 
 def is_secret_name(name: str) -> bool:
     """Return whether a key's name suggests a password, token or key."""
-    return bool(SECRET_NAME.search(name) or _SECRET_KEY.search(name))
+    return _SECRET_KEY.search(name) is not None
 
 
 def _describing_key(path: FieldPath) -> str:

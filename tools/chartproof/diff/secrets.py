@@ -16,9 +16,9 @@ from chartproof.chart.rendering.release import Release
 from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change
 from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, hidden_change, is_secret_name
-from chartproof.errors import SECRET_NAME
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import FieldPath, leaves
+from chartproof.secret_names import SECRET_NAME
 
 _INLINE = re.compile(
     rf"""
@@ -35,11 +35,7 @@ _INLINE = re.compile(
     """,
     re.IGNORECASE | re.VERBOSE,
 )
-_LOOSE_NAME = re.compile(
-    r"(?:passwords|tokens|erlang[_-]?cookie|encryption[_-]?key|(?:^|[_-])(?:pass|pwd))$",
-    re.IGNORECASE,
-)
-"""Names that may mean a secret: enough to hide the value, but not to rate its change as major."""
+_SECRET_KEY = re.compile(f"{SECRET_NAME}$", re.IGNORECASE)
 _PLAIN_WORDS = re.compile(r"[a-z-]*")
 """A chart's own password, such as `postgres`, is often part of names and images too."""
 _MIN_LENGTH_IN_TEXT = 6
@@ -112,7 +108,7 @@ def _passwords_in(values: Mapping[str, Any]) -> Iterator[Any]:
         key = str(path[-1]) if path else ""
         # By convention, `existingSecret` and `secretKeys` only say where a password is.
         is_reference = any(str(step).startswith(("existing", "secretKeys")) for step in path)
-        if (is_secret_name(key) or _has_loose_name(key)) and not is_reference:
+        if _SECRET_KEY.search(key) and not is_reference:
             yield value
 
 
@@ -134,7 +130,8 @@ def _hide_field(field: FieldChange, secrets: Secrets) -> FieldChange:
 
 
 def _has_loose_name(name: object) -> bool:
-    return isinstance(name, str) and _LOOSE_NAME.search(name) is not None
+    """Return whether a name may mean a secret, and `redaction` hasn't dealt with it."""
+    return isinstance(name, str) and bool(_SECRET_KEY.search(name)) and not is_secret_name(name)
 
 
 def _hide(body: Any, secrets: Secrets, is_secret: bool) -> Any:

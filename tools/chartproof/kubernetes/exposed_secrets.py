@@ -4,10 +4,9 @@ import re
 from collections.abc import Callable, Iterator
 
 from chartproof.kubernetes.texts import without_blobs, without_comments
+from chartproof.secret_names import CREDENTIAL_NAME
 
-SECRET_NAME = re.compile(
-    r"(?:password|passwd|passphrase|secret|token|(?:api|private|access)[_-]?key)$", re.IGNORECASE
-)
+_CREDENTIAL = re.compile(f"{CREDENTIAL_NAME}$", re.IGNORECASE)
 _SETTING = re.compile(
     r"""^\s*(?:export\s+|-{1,2})?["']?(?P<name>[\w.-]+)["']?\s*[:=]\s*"""
     r"""(?P<quote>["'])?(?P<value>[^\s"',;#]+(?:,[^\s"',;#]+)*)"""
@@ -35,7 +34,7 @@ _REFERENCE = re.compile(
 
 
 def _is_secret(name: str, value: str) -> bool:
-    if not value or not SECRET_NAME.search(name):
+    if not value or not _CREDENTIAL.search(name):
         return False
 
     repeats_name = value.lower() in (name.lower(), name.lower().rpartition(".")[2])

@@ -84,10 +84,8 @@ class Manifest:
 
         place = self._place_of_line(found.line)
         quoted = yamlio.quote(self.chart.template_at(place.file), place.line or 0)
-        # PyYAML quotes tags and aliases, which may be the start of a password.
-        problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
         return ManifestError(
-            f"its output is invalid YAML at line {found.line}: {problem}",
+            f"its output is invalid YAML at line {found.line}: {found.problem}",
             places=[place] if place.file == template.file else [place, template],
             details=[quoted or self._where_to_look(found.line)],
         )

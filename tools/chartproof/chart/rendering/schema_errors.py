@@ -8,8 +8,9 @@ from dataclasses import dataclass, field
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.values_schema import known_keys
-from chartproof.errors import SECRET_NAME, nearest
+from chartproof.errors import nearest
 from chartproof.paths import Item, format_path
+from chartproof.secret_names import SECRET_NAME
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
 _VIOLATION = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>.*)$")
