@@ -3,6 +3,7 @@
 import gc
 import sys
 import traceback
+from contextlib import suppress
 
 from chartproof.chart.helm import go_runtime
 from chartproof.errors import SUPPORTED_SYSTEMS
@@ -24,6 +25,9 @@ def main() -> None:
 
     from chartproof.cli.main import main
 
+    # Manifests and reports are UTF-8 in any locale. Buffer them even with PYTHONUNBUFFERED:
+    # Python's unbuffered stream silently drops what a full disk doesn't take.
+    sys.stdout = open(1, "w", encoding="utf-8", errors="backslashreplace", closefd=False)  # noqa: SIM115
     try:
         main()
     except Exception:
@@ -31,6 +35,8 @@ def main() -> None:
         echo(traceback.format_exc(), nl=False, err=True)
         sys.exit(1)
     finally:
+        with suppress(OSError):  # `main` has reported it, and Python would do so again.
+            sys.stdout.close()
         gc.freeze()  # Otherwise Python searches all objects for cycles as it exits.
 
 

@@ -31,9 +31,14 @@ def read(file: Path, max_mib: int = MAX_MIB) -> bytes:
 def write(file: Path, content: bytes) -> None:
     """Write a file atomically. A link in its place is replaced, not followed."""
     part = file.with_name(f".{os.urandom(8).hex()}{PART}")
-    with part.open("xb") as opened:
-        opened.write(content)
-        opened.flush()
-        os.fsync(opened.fileno())  # Otherwise a power failure could leave an empty file.
-
-    part.replace(file)
+    try:
+        with part.open("xb") as opened:
+            opened.write(content)
+            opened.flush()
+            os.fsync(opened.fileno())  # Otherwise a power failure could leave an empty file.
+        part.replace(file)
+    except BaseException as error:  # Ctrl-C too
+        part.unlink(missing_ok=True)
+        if isinstance(error, OSError):
+            error.filename = str(file)
+        raise

@@ -82,7 +82,10 @@ def main() -> None:
     """Run the command line. On an error, print its message to stderr and exit with its code."""
     try:
         with user_errors():
-            app()
+            try:
+                app()
+            finally:
+                sys.stdout.flush()  # A result that can't be written is a failure.
     except ChartproofError as error:
         echo(error, err=True)
         sys.exit(error.exit_code)
