@@ -130,6 +130,63 @@ def test_version_whose_archive_is_hosted_elsewhere_is_not_called_different(
     assert content(site) == {"index.yaml": FOREIGN_INDEX.encode()}
 
 
+@pytest.mark.parametrize("url", [[], ["--url", "https://example.com/stable"]], ids=str)
+def test_lost_archive_is_published_again(
+    chartproof: Run, site: Path, tmp_path: Path, url: list[str]
+) -> None:
+    command = ("publish", packed(tmp_path, version="1.0.0+1"), "--to", site, *url)
+    chartproof(*command, "--apply")
+    before = content(site)
+    (site / "shop-1.0.0+1.tgz").unlink()
+
+    assert chartproof(*command).out.startswith("would publish")
+    assert chartproof(*command, "--apply") == (0, f"published shop 1.0.0+1 to {site}\n", "")
+    assert content(site) == before
+
+
+def test_archive_that_the_index_locates_elsewhere_is_not_called_published(
+    chartproof: Run, site: Path, tmp_path: Path
+) -> None:
+    archive = packed(tmp_path)
+    chartproof("publish", archive, "--to", site, "--url", "https://example.com/a", "--apply")
+    (site / archive.name).unlink()
+
+    done = chartproof("publish", archive, "--to", site, "--apply")
+
+    assert (done.code, done.out) == (1, "")
+    assert "https://example.com/a/shop-1.0.0.tgz" in done.err
+
+
+def test_archive_in_a_subfolder_of_the_site_is_published_until_it_is_lost(
+    chartproof: Run, site: Path, tmp_path: Path
+) -> None:
+    archive = packed(tmp_path)
+    publish_to(site / "charts", archive)
+    index = (site / "charts/index.yaml").read_text()
+    (site / "index.yaml").write_text(index.replace(archive.name, f"charts/{archive.name}"))
+    assert "already published" in chartproof("publish", archive, "--to", site).out
+
+    (site / "charts" / archive.name).unlink()
+
+    assert chartproof("publish", archive, "--to", site).code == 1
+
+
+def test_damaged_archive_is_refused_with_advice_that_works(
+    chartproof: Run, site: Path, tmp_path: Path
+) -> None:
+    archive = packed(tmp_path)
+    publish_to(site, archive)
+    (site / archive.name).write_bytes(archive.read_bytes()[:100])
+
+    done = chartproof("publish", archive, "--to", site, "--apply")
+
+    assert (done.code, done.out) == (1, "")
+    assert "Delete the file, and publish again" in done.err
+    (site / archive.name).unlink()
+    publish_to(site, archive)
+    assert versions(site) == ["1.0.0"]
+
+
 def test_existing_entries_and_other_files_survive(site: Path, tmp_path: Path) -> None:
     site.mkdir()
     (site / "index.yaml").write_text(FOREIGN_INDEX)

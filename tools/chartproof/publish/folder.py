@@ -7,12 +7,14 @@ from contextlib import contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from urllib.parse import unquote
 
 from chartproof import yamlio
 from chartproof.chart.config.node import Node
 from chartproof.chart.helm import helm_sdk
 from chartproof.errors import ChartproofError, InputError
 from chartproof.files import PART, write
+from chartproof.paths import dig
 from chartproof.publish.archives import Archive, Outcome, sha256
 from chartproof.semver import Version
 
@@ -23,7 +25,7 @@ Index = dict[str, Any]
 def publish(
     archives: Sequence[Archive], folder: Path, *, url: str | None, apply: bool
 ) -> list[Outcome]:
-    """Add the new archives, if `apply`. Without `url`, the index has relative addresses.
+    """Add the new and the lost archives, if `apply`. Without `url`, addresses are relative.
 
     Raises ChartproofError before any change if a version is published with other content.
     """
@@ -32,16 +34,19 @@ def publish(
 
     if not apply:
         index = _read_index(folder / INDEX)
-        return [_look_up(archive, folder, index) for archive in archives]
+        return [_look_up(archive, folder, index, url) for archive in archives]
 
     folder.mkdir(parents=True, exist_ok=True)
     with _locked(folder):
         index = _read_index(folder / INDEX)
-        outcomes = [_look_up(archive, folder, index) for archive in archives]
+        outcomes = [_look_up(archive, folder, index, url) for archive in archives]
 
         new = [outcome.archive for outcome in outcomes if outcome.is_new]
         if new:
-            _write(folder, new, _extend_index(index, new, url))
+            _write_archives(folder, new)
+        # Write the index last, so that it never lists a missing file.
+        if unlisted := [archive for archive in new if _find_entry(index, archive) is None]:
+            write(folder / INDEX, yamlio.dump_sorted(_extend_index(index, unlisted, url)).encode())
     return outcomes
 
 
@@ -76,33 +81,55 @@ def _read_index(file: Path) -> Index:
     return dict(index.value)
 
 
-def _look_up(archive: Archive, folder: Path, index: Index) -> Outcome:
-    """Say whether an archive is new. Raises ChartproofError if its version has other content."""
-    file = folder / archive.file
-    existing = file.read_bytes() if file.exists() else None
-    entries = {str(entry["version"]): entry for entry in index["entries"].get(archive.name, [])}
+def _find_entry(index: Index, archive: Archive) -> dict[str, Any] | None:
+    entries = index["entries"].get(archive.name, [])
+    return {str(entry["version"]): entry for entry in entries}.get(archive.version)
 
-    if archive.version not in entries:
+
+def _look_up(archive: Archive, folder: Path, index: Index, url: str | None) -> Outcome:
+    """Say whether the folder lacks an archive. Raises ChartproofError if it has other content."""
+    entry = _find_entry(index, archive)
+    if entry is None:
         # Don't overwrite a file that the index doesn't list: somebody may have downloaded it.
+        existing = _read_if_present(folder / archive.file)
         if existing is not None and existing != archive.content:
-            raise archive.conflict_error(file, sha256(existing))
+            raise archive.conflict_error(folder / archive.file, sha256(existing))
         return Outcome(archive, is_new=True)
 
-    digest = str(entries[archive.version].get("digest", "unknown")).removeprefix("sha256:")
-    if digest != archive.digest and existing is None:
-        # For example, chart-releaser keeps only the index here. Packaging the same files again with
-        # Helm gives another digest, so a different digest doesn't prove a change.
-        raise ChartproofError(
-            f"{folder / INDEX}: {archive} is already published, but {archive.file} isn't in this"
-            " folder, so chartproof can't compare the two archives. If you have changed the chart,"
-            f" bump its version. Otherwise leave {archive.path} out of the command."
-        )
-    if digest != archive.digest and not archive.has_same_files(existing):
-        raise archive.conflict_error(folder / INDEX, digest)
+    address = str(dig(entry, "urls", 0) or archive.file)
+    path = unquote(address.removeprefix(f"{url.rstrip('/')}/") if url else address)
+    file = folder / (archive.file if "://" in path else path)
+    existing = _read_if_present(file)
+    provenance = _read_if_present(Path(f"{file}.prov"))
+    digest = str(entry.get("digest", "unknown")).removeprefix("sha256:")
 
-    provenance = folder / f"{archive.file}.prov"
-    archive.check_signature(folder, provenance.read_bytes() if provenance.exists() else None)
+    if existing is None:
+        if digest != archive.digest or path != archive.file:
+            # For example, chart-releaser keeps only the index here. Packaging the same files again
+            # with Helm gives another digest, so a different digest doesn't prove a change.
+            raise ChartproofError(
+                f"{folder / INDEX}: lists {archive} at {address}, but {archive.file} isn't in this"
+                " folder, so chartproof can't compare the two archives. If you have changed the"
+                " chart, bump its version. If the folder has lost the file, put the original back."
+                f" Otherwise leave {archive.path} out of the command."
+            )
+        if provenance is not None:
+            archive.check_signature(folder, provenance)
+        return Outcome(archive, is_new=True)
+
+    if not (existing == archive.content or archive.has_same_files(existing)):
+        if digest != archive.digest:
+            raise archive.conflict_error(folder / INDEX, digest)
+        raise ChartproofError(
+            f"{file}: is not the archive that {INDEX} lists. Delete the file, and publish again"
+        )
+
+    archive.check_signature(folder, provenance)
     return Outcome(archive, is_new=False)
+
+
+def _read_if_present(file: Path) -> bytes | None:
+    return file.read_bytes() if file.is_file() else None
 
 
 def _extend_index(index: Index, archives: Sequence[Archive], url: str | None) -> Index:
@@ -125,8 +152,7 @@ def _version(entry: dict[str, Any]) -> Version:
     return Version.read(str(entry["version"])) or Version(0)
 
 
-def _write(folder: Path, archives: Sequence[Archive], index: Index) -> None:
-    """Write the index last, so that it never lists a missing file."""
+def _write_archives(folder: Path, archives: Sequence[Archive]) -> None:
     for leftover in folder.glob(f".*{PART}"):  # from a killed publisher
         leftover.unlink()
 
@@ -134,5 +160,3 @@ def _write(folder: Path, archives: Sequence[Archive], index: Index) -> None:
         write(folder / archive.file, archive.content)
         if archive.provenance is not None:
             write(folder / f"{archive.file}.prov", archive.provenance)
-
-    write(folder / INDEX, yamlio.dump_sorted(index).encode())
