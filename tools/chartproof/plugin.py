@@ -29,21 +29,32 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Add the charts' cases to `testpaths`."""
-    if config.args_source is not config.ArgsSource.TESTPATHS:
+    """Check that the charts exist, and add their cases to a run of the whole project."""
+    paths = [path for chart in settings.charts(config) for path in settings.case_paths(chart)]
+    is_in_root = config.invocation_params.dir == config.rootpath
+    if config.args_source is config.ArgsSource.ARGS or not is_in_root:
         return
 
     testpaths = [Path(path).absolute() for path in config.args]
-    for chart in settings.charts(config):
-        for path in settings.case_paths(chart):
-            if not any(path.is_relative_to(searched) for searched in testpaths):
-                config.args.append(str(path))
+    for path in paths:
+        if not any(path.is_relative_to(searched) for searched in testpaths):
+            config.args.append(str(path))
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Skip the snapshot folders, which can contain thousands of files."""
-    if not (settings.charts(config) and collection_path.is_dir()):
+    """Skip the snapshot folders, which can contain thousands of files.
+
+    Enter a folder such as .helm if it has a chart under test, although pytest skips that name.
+    """
+    charts = settings.charts(config)
+    if not (charts and collection_path.is_dir()):
         return None
+
+    has_chart = any(chart.is_relative_to(collection_path) for chart in charts)
+    if has_chart and any(map(collection_path.match, config.getini("norecursedirs"))):
+        ignored = (Path(path).absolute() for path in config.getoption("ignore") or ())
+        return collection_path in ignored
+
     from chartproof.testing.snapshots.collect import is_snapshot_folder
 
     return is_snapshot_folder(collection_path, config) or None

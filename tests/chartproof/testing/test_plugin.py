@@ -53,6 +53,38 @@ def test_cases_are_not_collected_for_unrelated_paths(pytester: pytest.Pytester) 
     assert node_ids(pytester, "tests") == ["tests/test_plain.py::test_plain"]
 
 
+@pytest.mark.parametrize("args", [[], ["tests"], ["-o", "testpaths="]], ids=str)
+def test_chart_that_no_longer_exists_is_refused(pytester: pytest.Pytester, args: list[str]) -> None:
+    Path("chart").rename("moved")
+
+    result = pytester.runpytest(*args)
+
+    assert result.ret == pytest.ExitCode.USAGE_ERROR
+    result.stderr.fnmatch_lines(["*chartproof_charts: no chart in *chart, it has no Chart.yaml"])
+
+
+@pytest.mark.parametrize("testpaths", ["", ".", "tests"])
+@pytest.mark.parametrize("folder", [".helm", "build/chart", "tests/../moved"])
+def test_chart_in_a_folder_that_pytest_skips_is_collected(
+    pytester: pytest.Pytester, folder: str, testpaths: str
+) -> None:
+    Path("build").mkdir()
+    Path("chart").rename(folder)
+    options = ["-o", f"chartproof_charts={folder}", "-o", f"testpaths={testpaths}"]
+
+    assert sum(node.endswith("::snapshot") for node in node_ids(pytester, *options)) == 2
+    assert len(node_ids(pytester, *options, "--ignore", f"{folder}/ci/ha-values.yaml")) == 2
+
+
+def test_chart_above_the_root_folder_is_collected(
+    pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write("tests/pytest.ini", "[pytest]\nchartproof_charts = ../chart")
+    monkeypatch.chdir("tests")
+
+    assert sum(node.endswith("::snapshot") for node in node_ids(pytester)) == 2
+
+
 def test_chart_below_the_test_folder_is_collected_once(pytester: pytest.Pytester) -> None:
     Path("chart").rename("tests/chart")
     ini = Path("tox.ini").read_text().replace("charts = chart", "charts = tests/chart")

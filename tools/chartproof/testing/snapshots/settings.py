@@ -1,5 +1,6 @@
 """pytest's options, which name the charts to test and update their snapshots."""
 
+import os
 from pathlib import Path
 
 import pytest
@@ -20,8 +21,8 @@ def add_options(parser: pytest.Parser) -> None:
 
 def charts(config: pytest.Config) -> list[Path]:
     """Return the folders of the charts under test."""
-    folders: list[Path] = config.getini(CHARTS)
-    return folders
+    # pytest's own paths have no `..`, and must compare equal to these.
+    return [Path(os.path.normpath(folder)) for folder in config.getini(CHARTS)]
 
 
 def case_paths(chart: Path) -> list[Path]:
