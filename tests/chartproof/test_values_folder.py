@@ -205,6 +205,24 @@ def test_case_of_a_deleted_environment_is_refused_with_its_file_name(chartproof:
     assert "Add the file values-staging.yaml, or remove this entry" in chartproof("test").err
 
 
+@pytest.mark.parametrize("name", ["values.yml", "Values.yaml", "value.yaml"])
+def test_misnamed_shared_values_are_refused_unless_the_settings_name_them(
+    chartproof: Run, name: str
+) -> None:
+    Path("shop/values.yaml").rename(f"shop/{name}")
+    assert f"shop/{name}: chartproof reads only values.yaml" in chartproof("test", "-u").err
+
+    edit("chartproof.yaml", "web", f"web\nenvironments: {{values: {name}}}")
+    assert chartproof("test", "-u").code == 0
+    assert stored_args()["dev"] == ["red", "small"]
+
+
+def test_misnamed_settings_of_a_values_folder_are_refused_by_name(chartproof: Run) -> None:
+    Path("shop/chartproof.yaml").rename("shop/chartproof.yml")
+
+    assert chartproof("test").err.startswith("shop/chartproof.yml: ")
+
+
 def test_case_of_an_encrypted_environment_is_refused_with_the_reason(chartproof: Run) -> None:
     edit("chartproof.yaml", "web", "web\ncases: {prod: {namespace: prod}}")
     write(Path("shop"), {"values-prod.yaml": ENCRYPTED})
@@ -286,9 +304,7 @@ cases: {dev: {values: {debgu: true}}}
         assert f"{key} is set, but no template reads it" in out
 
 
-@pytest.mark.parametrize(
-    "file", ["values.qa.yaml", "qa-values.yaml", "values.yml", "envs/qa/values.yaml"]
-)
+@pytest.mark.parametrize("file", ["values.qa.yaml", "qa-values.yaml", "envs/qa/values.yaml"])
 def test_lint_warns_about_an_untested_values_file_until_it_is_excluded(
     chartproof: Run, file: str
 ) -> None:

@@ -7,6 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from chartproof.errors import ChartproofError
+from chartproof.files import read
 from chartproof.git import Git, find_clone
 
 _CIPHERTEXT = re.compile(
@@ -23,29 +24,32 @@ _ENCRYPTING_FILTER = re.compile(rb"crypt|sops|secret|strongbox|vault|\bage")
 
 def find_encrypted(files: Sequence[Path]) -> list[Path]:
     """Return the files that are encrypted, or are decrypted copies of encrypted files."""
+    decrypted = find_decrypted(files)
+    return [file for file in files if file in decrypted or _CIPHERTEXT.search(read(file))]
+
+
+def find_decrypted(files: Sequence[Path]) -> list[Path]:
+    """Return the files that are stored encrypted, but may be plain text in the checkout."""
     filtered = _decrypted_by_git(files)
     return [
-        file
-        for file in files
-        if file.resolve() in filtered
-        or _DECRYPTED_COPY.search(file.name)
-        or _CIPHERTEXT.search(file.read_bytes())
+        file for file in files if file.resolve() in filtered or _DECRYPTED_COPY.search(file.name)
     ]
 
 
 def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
     """Return the resolved paths of the files that a git filter, such as git-crypt, decrypts."""
-    by_clone: dict[Path, list[str]] = {}
+    by_clone: dict[Path, list[bytes]] = {}
     for file in map(Path.resolve, files):
         if clone := find_clone(file):
-            by_clone.setdefault(clone, []).append(str(file))
+            by_clone.setdefault(clone, []).append(os.fsencode(file) + b"\0")
 
     found: set[Path] = set()
-    for clone, names in by_clone.items():
+    for clone, paths in by_clone.items():
         with suppress(ChartproofError):  # If git is missing, no filter has decrypted a file.
             # Set GIT_DIR, or git would refuse to work in a clone that another user owns.
             env = {"GIT_DIR": str(clone / ".git")}
-            output = Git(clone).read("check-attr", "-z", "filter", "--", *names, env=env)
+            names = b"".join(paths)
+            output = Git(clone).read("check-attr", "-z", "--stdin", "filter", env=env, stdin=names)
             listed = output.split(b"\0")
             filters = zip(listed[::3], listed[2::3], strict=False)
             found |= {

@@ -69,7 +69,7 @@ class Git:
     folder: Path
 
     def run(
-        self, *args: str, env: Mapping[str, str] | None = None
+        self, *args: str, env: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> subprocess.CompletedProcess[bytes]:
         """Run git without checking its exit code. `env` extends the current environment.
 
@@ -85,7 +85,7 @@ class Git:
             # instead of the clone, and the chart could redefine any revision.
             settings["safe.bareRepository"] = "explicit"
 
-        return self._run(args, {**_config_variables(settings), **(env or {})})
+        return self._run(args, {**_config_variables(settings), **(env or {})}, stdin)
 
     @cached_property
     def _repository_filters(self) -> list[str]:
@@ -99,7 +99,7 @@ class Git:
         ]
 
     def _run(
-        self, args: Sequence[str], env: Mapping[str, str]
+        self, args: Sequence[str], env: Mapping[str, str], stdin: bytes = b""
     ) -> subprocess.CompletedProcess[bytes]:
         # A prompt would hang in CI.
         environment = {**os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", **env}
@@ -111,16 +111,16 @@ class Git:
                 ["git", *args],
                 cwd=self.folder,
                 env=environment,
-                stdin=subprocess.DEVNULL,
+                input=stdin,
                 capture_output=True,
                 check=False,
             )
         except FileNotFoundError as error:
             raise ChartproofError("git: no such program on PATH") from error
 
-    def read(self, *args: str, env: Mapping[str, str] | None = None) -> bytes:
+    def read(self, *args: str, env: Mapping[str, str] | None = None, stdin: bytes = b"") -> bytes:
         """Run git and return its output as bytes. Raises ChartproofError if it fails."""
-        result = self.run(*args, env=env)
+        result = self.run(*args, env=env, stdin=stdin)
         if result.returncode == 0:
             return result.stdout
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import all_cases, load_case, load_cases, published_chart
+from chartproof.chart.config.file import defined_cases, load_case, load_cases, published_chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.helm.kube_version import fits
@@ -252,8 +252,8 @@ class Chart:
 
     @cached_property
     def checked_cases(self) -> list[Case]:
-        """The cases that every command checks, the defaults first. Raises InputError."""
-        return all_cases(self.path)
+        """The cases of an earlier version for `diff`, the defaults first. Raises InputError."""
+        return defined_cases(self.path)
 
     def cases(self) -> list[Case]:
         """Return the cases in ci/ and chartproof.yaml, and the environments. Raises InputError."""

@@ -70,7 +70,7 @@ class Request:
     def case(self, chart: Path) -> Case:
         """Return the case that the command line describes. Raises InputError."""
         from chartproof.chart.chart import check_chart_path
-        from chartproof.chart.config.file import base_case
+        from chartproof.chart.config.file import base_case, check_files
         from chartproof.chart.config.unittest_suites import find_case
 
         check_chart_path(chart)
@@ -78,6 +78,7 @@ class Request:
             base = find_case(chart, self.case_name)
         else:
             base = base_case(chart, "given values")
+            check_files(chart, [base])
         return with_options(base.with_values(self.files, self.sets), self.render_options)
 
     def cases(self, chart: Path) -> list[Case]:

@@ -9,6 +9,7 @@ from typing import TypeVar
 import typer
 
 from chartproof import progress
+from chartproof.chart.config.near_misses import check_settings_names
 from chartproof.chart.source import repository
 from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
 from chartproof.isolation import map_charts
@@ -74,6 +75,9 @@ def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | 
     is_single = charts == [*paths] and len(charts) == 1 and not changed_since
 
     libraries = [*filter(repository.is_library, charts)]
+    for library in libraries:
+        check_settings_names(library)  # It may be a values folder with misnamed settings.
+
     if libraries:
         charts = [
             chart for chart in repository.with_library_users(charts) if chart not in libraries

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from chartproof import yamlio
 from chartproof.chart.case_generation.changes import is_generated
 from chartproof.chart.config.file import DEFAULTS, NO_VALUES
+from chartproof.chart.config.near_misses import find_near_misses, refusal
 from chartproof.chart.config.node import Node
 from chartproof.errors import ProblemKind
 from chartproof.files import MAX_MIB, write
@@ -49,6 +50,9 @@ class Baseline:
     def __init__(self, root: Path) -> None:
         self._root = root
         self.file = Path(os.path.relpath(root / BASELINE_FILE))
+        for near_miss in find_near_misses(self.file):
+            raise refusal(near_miss, BASELINE_FILE)
+
         exists = Workspace(root).find(self.file)
         charts = Node.read(self.file, MAX_MIB).entries() if exists else {}
         self._entries = {

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -14,7 +15,7 @@ from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
 from chartproof.workspace import Workspace
 
-_SUFFIX = "-values.yaml"
+_CI_FILE = re.compile(r"(?P<name>.*)-values\.ya?ml", re.IGNORECASE)
 _EXCLUDE_ADVICE = (
     "Its name makes this file a case. If it is a template for another tool,"
     " list it under environments.exclude in chartproof.yaml"
@@ -106,11 +107,22 @@ class Case:
         return None
 
 
-def ci_cases(folder: Path) -> dict[str, Case]:
-    """Return a case for each ci/<name>-values.yaml of the chart in `folder`."""
+def ci_cases(folder: Path, has_other_use: Callable[[Path], bool]) -> dict[str, Case]:
+    """Return a case for each ci/<name>-values.yaml of the chart in `folder`. Raises InputError.
+
+    A file with another spelling of that suffix, such as .yml, counts unless it `has_other_use`.
+    """
     workspace = Workspace(folder)
     cases = {}
-    for file in filter(workspace.find, sorted(folder.glob(f"ci/*{_SUFFIX}"))):
-        name = file.name.removesuffix(_SUFFIX)
+    for file in sorted(folder.glob("ci/*")):
+        match = _CI_FILE.fullmatch(file.name)
+        if not (match and workspace.find(file)):
+            continue
+        if not file.name.endswith("-values.yaml") and has_other_use(file):
+            continue
+
+        name = match["name"]
+        if name in cases:
+            raise InputError(f"{file}: another case has the name {name}; rename the file")
         cases[name] = Case(name, (file,), home=file)
     return cases

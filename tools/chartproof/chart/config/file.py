@@ -10,8 +10,10 @@ from pathlib import Path
 from chartproof.chart.config.cases import Case, ci_cases
 from chartproof.chart.config.environments import KEYS, Environments
 from chartproof.chart.config.matrix import expand
+from chartproof.chart.config.near_misses import check_settings_names, find_near_misses, refusal
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS, apply, read_masks
+from chartproof.encryption import find_decrypted
 from chartproof.errors import InputError, nearest
 from chartproof.workspace import SETTINGS_FILE, Workspace
 
@@ -111,17 +113,23 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     file, fields = folder / SETTINGS_FILE, sections(folder)
     base = base_case(folder)
     entries = fields["cases"].entries() if "cases" in fields else {}
+    environments, shared = environments_of(folder), base
+    named_files = [folder / it for node in entries.values() for it in _values_files(node)]
+
+    def has_other_use(file: Path) -> bool:
+        is_excluded = environments.is_excluded(file.relative_to(folder).as_posix())
+        return is_excluded or file in named_files
+
     known = {
         name: replace(base, name=name, files=(*base.files, *case.files), home=case.home)
-        for name, case in ci_cases(folder).items()
+        for name, case in ci_cases(folder, has_other_use).items()
     }
 
-    environments, shared = environments_of(folder), base
     declared_files = [file for case in known.values() for file in case.files]
     if not published_chart(folder):
         shared = environments.shared_case(base)
         # Naming a file turns it into an ordinary case, whose Secrets aren't masked.
-        declared_files += [folder / it for node in entries.values() for it in _values_files(node)]
+        declared_files += named_files
 
     for case in environments.cases(shared, declared_files):
         name = case.files[-1].stem if case.name in {*known, *_RESERVED_NAMES} else case.name
@@ -145,11 +153,20 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
 
 def load_cases(folder: Path) -> list[Case]:
     """Return the cases of the chart in `folder`, sorted by name. Raises InputError."""
-    return list(cases_by_name(folder).values())
+    cases = [*cases_by_name(folder).values()]
+    check_files(folder, cases)
+    return cases
 
 
 def all_cases(folder: Path) -> list[Case]:
-    """Return the cases that every command checks, the defaults first. Raises InputError.
+    """Return the cases that every command checks, the defaults first. Raises InputError."""
+    cases = defined_cases(folder)
+    check_files(folder, cases)
+    return cases
+
+
+def defined_cases(folder: Path) -> list[Case]:
+    """Like `all_cases`, but without `check_files`: nobody can correct an earlier revision.
 
     A values folder with environments has no case for the defaults, because nobody deploys them.
     """
@@ -161,6 +178,25 @@ def all_cases(folder: Path) -> list[Case]:
     if published_chart(folder) and any(case.files != defaults.files for case in deployable):
         return [*cases.values()]
     return [defaults, *cases.values()]
+
+
+def check_files(folder: Path, cases: Collection[Case]) -> None:
+    """Raise InputError for a misnamed file, or if a case would reveal an encrypted file."""
+    check_settings_names(folder)
+    used = {file for case in cases for file in (*case.files, *case.object_files)}
+
+    if published_chart(folder):
+        values = folder / "values.yaml"
+        for file in find_near_misses(values):
+            if file not in used and not environments_of(folder).is_excluded(file.name):
+                raise refusal(file, values.name)
+        used.discard(values)  # A values folder must read it, and masks every Secret.
+
+    for file in find_decrypted(sorted(used)):
+        raise InputError(
+            f"{file}: is stored encrypted, but snapshots and reports would show its values."
+            " Use it in no case, and give the case a file with made-up secrets instead"
+        )
 
 
 def load_case(folder: Path, name: str) -> Case:

@@ -16,9 +16,10 @@ NAME = "/metadata/name"
 _SECRET_VALUES = Mask("Secret/*", ("/data/*", "/stringData/*"))
 
 
-def with_secrets_masked(case: Case) -> Case:
+def with_secrets_masked(case: Case, *, always: bool = False) -> Case:
     """Mask the values of Secrets if the case is an environment, whose passwords may be real."""
-    return replace(case, masks=(*case.masks, _SECRET_VALUES)) if case.is_environment else case
+    is_masked = always or case.is_environment
+    return replace(case, masks=(*case.masks, _SECRET_VALUES)) if is_masked else case
 
 
 def covers(mask: Mask, manifest: Manifest) -> bool:
