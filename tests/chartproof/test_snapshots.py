@@ -186,11 +186,6 @@ def test_error_of_several_cases_is_shown_once(test: Run) -> None:
     assert test("chart").out.count("not defined") == 1
 
 
-def test_snapshot_with_other_line_endings_fails_and_says_so(test: Run) -> None:
-    edit(f"{SNAPSHOTS}/ha/web-deployment.yaml", "\n", "\r\n")
-    assert "changed line endings: web-deployment.yaml" in test("chart").out
-
-
 SERVICE = "kind: Service\nmetadata: {name: api}\nspec: {ports: [80, 443], note: a b}\n"
 HOOK = "kind: Job\nmetadata: {name: api, annotations: {helm.sh/hook: test}}\n"
 LOGIN = "kind: Secret\nmetadata: {name: api}\nstringData: {password: old}\n"

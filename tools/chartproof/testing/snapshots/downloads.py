@@ -35,7 +35,7 @@ class Downloads:
         own_contents = set()
         downloaded = {}
         for name, content in sorted(chart.contents.items()):
-            _root, *subcharts = _folder_of(name).split("/charts/")
+            _root, *subcharts = folder_of(name).split("/charts/")
             if chart.download or not own_charts.issuperset(subcharts):
                 downloaded[name] = content
             else:
@@ -44,9 +44,9 @@ class Downloads:
             return None
 
         metadata = {
-            _folder_of(name): yamlio.load(content.decode())
+            folder_of(name): yamlio.load(content.decode())
             for name, content in downloaded.items()
-            if pins_version and name == f"{_folder_of(name)}/Chart.yaml"
+            if pins_version and name == f"{folder_of(name)}/Chart.yaml"
         }
         file_names = {
             copy: name.partition("/")[2]
@@ -58,7 +58,7 @@ class Downloads:
 
     def metadata_of(self, manifest: Manifest) -> Mapping[str, Any] | None:
         """Return the entry of `metadata` for the chart that rendered an object, or None."""
-        return self.metadata.get(_folder_of(manifest.chart.stored(manifest.source)))
+        return self.metadata.get(folder_of(manifest.chart.stored(manifest.source)))
 
     def without_copies(self, value: Any) -> Any:
         """Return a tree in which each copy of a long file is the file's name and a checksum.
@@ -89,7 +89,7 @@ def _own_subcharts(source: Source) -> Iterator[str]:
         yield str(read_metadata((source.folder / file).parent).get("name"))
 
 
-def _folder_of(name: str) -> str:
+def folder_of(name: str) -> str:
     """Return the folder of the innermost chart that holds a file of `Chart.contents`."""
     return str(_CHART_FOLDER.findall(name)[0])
 

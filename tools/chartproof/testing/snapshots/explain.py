@@ -48,8 +48,6 @@ def explain(
         if not old:
             yield Change("no snapshot yet", (file,), file, new.templates)
             continue
-        if old.splitlines() == new.text.splitlines():
-            yield Change("changed line endings", (), file)
         if file == CRDS:
             yield from _crd_changes(old, new.text, release)
             continue

@@ -1,5 +1,6 @@
 """Reads, writes and deletes the files in a case's snapshot folder."""
 
+from codecs import BOM_UTF8
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -7,7 +8,7 @@ from pathlib import Path
 
 from chartproof.chart.config.cases import Mask
 from chartproof.errors import InputError
-from chartproof.files import write
+from chartproof.files import MAX_MIB, write
 
 NOTES = "notes.txt"
 CRDS = "crds.txt"
@@ -31,7 +32,10 @@ Texts = Mapping[str, Text]
 
 
 def read(folder: Path) -> dict[str, bytes]:
-    """Read the snapshots in a folder, ignoring other files. Raises InputError."""
+    """Read the snapshots in a folder, ignoring other files. Raises InputError.
+
+    Git and editors change line endings and add byte order marks, so neither counts.
+    """
     if folder.is_symlink():
         raise InputError(f"{folder}: expected a folder, found a link")
 
@@ -42,7 +46,10 @@ def read(folder: Path) -> dict[str, bytes]:
         if file.is_symlink():
             raise InputError(f"{file}: expected a snapshot, found a link; delete it")
         with suppress(FileNotFoundError):  # another xdist worker is updating the default case
-            contents[file.name] = file.read_bytes()
+            if file.stat().st_size > MAX_MIB << 20:
+                raise InputError(f"{file}: is larger than the limit of {MAX_MIB} MiB. Delete it")
+            lines = file.read_bytes().removeprefix(BOM_UTF8).splitlines()
+            contents[file.name] = b"\n".join([*lines, b""])
     return contents
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
@@ -14,17 +14,19 @@ from pathlib import Path
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import all_cases
+from chartproof.chart.config.file import all_cases, environments_of
 from chartproof.chart.config.unused_files import unused_in_ci
 from chartproof.chart.rendering.masks import with_secrets_masked
 from chartproof.chart.rendering.pinning import FIXED, Draw
-from chartproof.chart.source.loader import would_load
+from chartproof.chart.source.loader import Listing, would_load
+from chartproof.encryption import find_decrypted
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
 from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
+from chartproof.testing.snapshots.line_endings import other_checkouts
 from chartproof.testing.snapshots.location import read_pins
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.report import Change, Result
@@ -53,7 +55,8 @@ class Suite:
         self.snapshots = snapshots
         self._start = start
 
-        cases = [with_secrets_masked(case) for case in all_cases(folder)]
+        has_real_secrets = _has_decrypted_files(folder)
+        cases = [with_secrets_masked(case, always=has_real_secrets) for case in all_cases(folder)]
         self.cases = {case.name: case for case in cases if case.home}
         self.defaults_name = DEFAULT
         if defaults := next((case for case in cases if not case.home), None):
@@ -119,7 +122,7 @@ class Suite:
         _ = self._chart  # If the chart is refused, don't even remove a deleted case's snapshots.
         approved = self._read_approved(name)
         rendered = self._render(name)
-        new = {file: it for file, it in rendered.items() if approved.get(file) != it.text.encode()}
+        new = _differing(rendered, approved)
         unused = sorted(approved.keys() - rendered.keys())
         if rendered and (new or unused):
             self._check_not_random(name)
@@ -138,6 +141,17 @@ class Suite:
         changes = [Change("no longer rendered", (file,), file) for file in unused]
         if new:
             changes += explain(self._chart, self.cases[name], approved, new, self._start)
+
+        for other, advice in self._render_other_checkouts(name) if new.keys() & approved else ():
+            remaining = _differing(other, approved)
+            if not (remaining or unused):
+                return replace(result, failure=advice)
+            if remaining.keys() < new.keys():
+                explained = min(new.keys() - remaining.keys())
+                changes.append(
+                    Change("changed by line endings", (), explained, (), advice.split("\n"))
+                )
+
         failure = f"{pluralize(len(new) + len(unused), 'file')} to update in {folder}"
         return replace(result, failure=failure, changes=changes)
 
@@ -199,12 +213,23 @@ class Suite:
     def _render(self, name: str) -> Texts:
         """Return a case's snapshots. A deleted case has none."""
         if name in self.cases and name not in self._renders:
-            app_version = self._chart.metadata.get("appVersion", "") if self._pins.version else ""
-            case = self.cases[name]
-            self._renders[name] = render_case(
-                self._chart, case, app_version, self._fixed_draw(name), self._downloads
-            )
+            self._renders[name] = self._render_with(self._chart, name)
         return self._renders.get(name, {})
+
+    def _render_with(self, chart: Chart, name: str) -> Texts:
+        app_version = chart.metadata.get("appVersion", "") if self._pins.version else ""
+        draw = self._fixed_draw(name)
+        return render_case(chart, self.cases[name], app_version, draw, self._downloads)
+
+    @cached_property
+    def _other_checkouts(self) -> list[tuple[Chart, str]]:
+        return [*other_checkouts(self._chart)]
+
+    def _render_other_checkouts(self, name: str) -> Iterator[tuple[Texts, str]]:
+        """Yield a case's snapshots for the chart with other line endings, each with its advice."""
+        for chart, advice in self._other_checkouts:
+            with suppress(ChartproofError):
+                yield self._render_with(chart, name), advice
 
     def _try_render(self, name: str) -> Texts:
         with suppress(ChartproofError):
@@ -237,6 +262,18 @@ class Suite:
 
     def _relative(self, path: Path) -> str:
         return os.path.relpath(path, self._start)
+
+
+def _differing(rendered: Texts, approved: Mapping[str, bytes]) -> Texts:
+    return {file: it for file, it in rendered.items() if approved.get(file) != it.text.encode()}
+
+
+def _has_decrypted_files(folder: Path) -> bool:
+    """Return whether a template may read a file that is stored encrypted, such as values.yaml."""
+    decrypted = find_decrypted([*Listing(folder).readable.values()])
+    if not decrypted:
+        return False
+    return bool({*decrypted} - {file.resolve() for file in environments_of(folder).encrypted()})
 
 
 def _overrides(case: Case, defaults: Case) -> bool:
