@@ -118,6 +118,13 @@ def test_byte_order_mark_that_helm_refuses_is_named(chartproof: Run, file: str) 
     assert f"chart/{file}:2: has a byte order mark" in chartproof("lint", "--quick").err
 
 
+@pytest.mark.parametrize("text", ["a:\xa01\nb: 2\n", "a: 1\nb:\xa02\n"])
+def test_no_break_space_that_breaks_a_file_is_named(chartproof: Run, text: str) -> None:
+    write(Path("chart"), {"chartproof.yaml": text})
+
+    assert "no-break space" in chartproof("test").err
+
+
 def test_utf16_file_is_refused_with_the_cure() -> None:
     Path("prod.yaml").write_text("text: a\n", "utf-16")
 

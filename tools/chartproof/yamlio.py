@@ -13,7 +13,6 @@ import yaml
 from yaml import CSafeDumper
 from yaml.composer import ComposerError
 from yaml.constructor import ConstructorError, SafeConstructor
-from yaml.cyaml import CParser
 from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 from yaml.resolver import BaseResolver
@@ -65,12 +64,8 @@ class _Resolver(BaseResolver):
         return super().resolve(kind, value, implicit)  # type: ignore[no-untyped-call]
 
 
-class _Loader(CParser, _Resolver):
+class _Loader(yaml.CBaseLoader, _Resolver):
     """Parses a text into nodes with libyaml."""
-
-    def __init__(self, text: str) -> None:
-        CParser.__init__(self, text)
-        _Resolver.__init__(self)
 
 
 class _PythonLoader(yaml.BaseLoader, _Resolver):
@@ -98,10 +93,10 @@ class _Constructor(SafeConstructor):
 
 
 for _type in (bool, int, float):
-    _Constructor.add_constructor(_TAGS[_type], _Constructor.construct_plain)
+    _Constructor.add_constructor(_TAGS[_type], _Constructor.construct_plain)  # type: ignore[type-var]
 # `<<` merges only as a key. As a value, it is text, and so is a date.
 for _tag in (_MERGE, "tag:yaml.org,2002:timestamp"):
-    _Constructor.add_constructor(_tag, _Constructor.construct_yaml_str)
+    _Constructor.add_constructor(_tag, _Constructor.construct_yaml_str)  # type: ignore[type-var]
 
 
 class _Dumper(CSafeDumper):
@@ -130,7 +125,7 @@ def compose(text: str, count: int | None = None) -> list[Node]:
 
 
 def _construct(node: Node) -> Any:
-    return _Constructor().construct_document(node)  # type: ignore[no-untyped-call]
+    return _Constructor().construct_document(node)
 
 
 def load(text: str) -> Any:
@@ -289,8 +284,11 @@ def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
     if mark is None:
         return Problem(0, 0, problem)
 
-    # At an unexpected end of input, libyaml points past the last line.
     lines = text.splitlines()
+    if any("\xa0" in line for line in lines[max(mark.line - 1, 0) : mark.line + 1]):
+        problem += ". Replace the no-break space in this line or the one above with a plain space"
+
+    # At an unexpected end of input, libyaml points past the last line.
     if mark.line >= len(lines):
         return Problem(len(lines), len(lines[-1]) + 1, problem)
     return Problem(mark.line + 1, mark.column + 1, problem)

@@ -186,7 +186,7 @@ def _render_with_capabilities(
 
     values_json, settings_json = json.dumps(values), json.dumps(settings)
 
-    def call(function: str, *handles: int) -> str:
+    def call(function: str, *handles: object) -> str:
         in_helm = partial(_native.call_string, function, *handles, values_json, settings_json)
         return time_limit.call(in_helm, options.case)
 
