@@ -107,7 +107,9 @@ class Case:
         return None
 
 
-def ci_cases(folder: Path, has_other_use: Callable[[Path], bool]) -> dict[str, Case]:
+def ci_cases(
+    folder: Path, has_other_use: Callable[[Path], bool] = lambda _: False
+) -> dict[str, Case]:
     """Return a case for each ci/<name>-values.yaml of the chart in `folder`. Raises InputError.
 
     A file with another spelling of that suffix, such as .yml, counts unless it `has_other_use`.

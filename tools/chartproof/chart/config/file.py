@@ -190,7 +190,6 @@ def check_files(folder: Path, cases: Collection[Case]) -> None:
         for file in find_near_misses(values):
             if file not in used and not environments_of(folder).is_excluded(file.name):
                 raise refusal(file, values.name)
-        used.discard(values)  # A values folder must read it, and masks every Secret.
 
     for file in find_decrypted(sorted(used)):
         raise InputError(
