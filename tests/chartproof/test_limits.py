@@ -148,6 +148,22 @@ def test_endless_render_fails_in_pytest_even_if_a_failure_is_expected() -> None:
     assert "raise " not in output
 
 
+@pytest.mark.slow
+def test_value_that_renders_itself_is_stopped_before_it_exhausts_the_memory() -> None:
+    call = "{{ tpl .Values.text . }}"
+    write(Path("chart"), {"values.yaml": f"text: '{call}'", "templates/a.yaml": call})
+    program = (
+        "from chartproof.chart.helm import render_limits; render_limits.MAX_MIB = 100;"
+        " from chartproof.__main__ import main; main()"
+    )
+    command = [sys.executable, "-c", program, "test", "chart"]
+
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 1
+    assert done.stderr.startswith("case default: the render took more than 100 MiB of memory")
+
+
 @pytest.mark.parametrize("seconds", ["soon", "0", "-1"])
 def test_invalid_timeout_is_refused(
     chartproof: Run, monkeypatch: pytest.MonkeyPatch, seconds: str

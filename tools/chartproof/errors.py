@@ -103,7 +103,7 @@ class InputError(ChartproofError):
 def user_errors() -> Iterator[None]:
     """Convert RecursionError and OSError, which bad input can cause anywhere, to user errors.
 
-    The TimeoutError of a render is an OSError too.
+    The error of a render that exceeds a limit is an OSError too.
     """
     try:
         yield

@@ -96,7 +96,7 @@ def _call_in_child(
         )
 
     if isinstance(result, ChartproofError):
-        children.pop(thread).close()  # It may still be busy with a render that ran out of time.
+        children.pop(thread).close()  # It may still be busy with a render that exceeded a limit.
     return result
 
 

@@ -23,7 +23,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from chartproof import yamlio
-from chartproof.chart.helm import saved_archive, time_limit, whole_numbers
+from chartproof.chart.helm import render_limits, saved_archive, whole_numbers
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
@@ -188,7 +188,7 @@ def _render_with_capabilities(
 
     def call(function: str, *handles: object) -> str:
         in_helm = partial(_native.call_string, function, *handles, values_json, settings_json)
-        return time_limit.call(in_helm, options.case)
+        return render_limits.call(in_helm, options.case)
 
     if not options.objects:
         return call("helm_render", chart._raw())

@@ -9,7 +9,7 @@ class RenderOptions:
 
     `kube_version` is the cluster's version, and `api_versions` extend the built-in APIs.
     `is_upgrade` sets `.Release.IsUpgrade` instead of `.Release.IsInstall`. `objects` are JSON
-    documents for `lookup` to find. `case` only names the render if it runs out of time.
+    documents for `lookup` to find. `case` only names the render if it exceeds a limit.
 
     Example:
         >>> options = RenderOptions(release="demo", namespace="staging")
