@@ -1,0 +1,47 @@
+{{/*
+Reports an upgrade that would start a sample in place of a worker that runs other code, or that is
+off. That is what a forgotten values file looks like, and such an upgrade would also delete the
+application's bindings and users.
+*/}}
+{{- define "rabbitmq-workers.checks.samples" -}}
+  {{- $defaults := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
+
+  {{- range .Release.IsUpgrade | ternary .facts.frameworkWorkers list }}
+    {{- $key := eq .role "consumer" | ternary "handler" "source" }}
+    {{- $variable := print "MQ_" (upper $key) }}
+    {{- $sample := get $defaults $key }}
+    {{- $isChosen := or (get .overrides $key) (hasKey .componentValues.env $variable) }}
+    {{- if or $isChosen (ne (get .componentValues $key) $sample) }}
+      {{- continue }}
+    {{- end }}
+
+    {{- $workloads := include "rabbitmq-workers.lookup.workloads" $ | fromJson }}
+    {{- $container := get $workloads .component }}
+    {{- $state := "" }}
+    {{- $request := printf "%s.%s=%s" .path $key $sample }}
+
+    {{- if $container }}
+      {{- $code := $container.image }}
+      {{- range $container.env }}
+        {{- if and (eq .name $variable) .value }}
+          {{- $code = .value }}
+        {{- end }}
+      {{- end }}
+      {{- if ne $code $sample }}
+        {{- $state = print "runs " $code }}
+      {{- end }}
+    {{- else if and $workloads (eq .path .role) (not .overrides.enabled) }}
+      {{- /* A worker that has its ConfigMap is on, although a failed install didn't create its pods. */}}
+      {{- if not (lookup "v1" "ConfigMap" $.Release.Namespace (include "rabbitmq-workers.componentName" .)) }}
+        {{- $state = "is off" }}
+        {{- $request = print .path ".enabled=true" }}
+      {{- end }}
+    {{- end }}
+
+    {{- if $state }}
+      - {{ .path }} {{ $state }}, but these values would start the sample {{ .role }}. A values file
+        is probably missing, or the pipe to `-f -` was empty. Pass all your values. To run the sample
+        on purpose, add `--set {{ $request }}`
+    {{- end }}
+  {{- end }}
+{{- end -}}
