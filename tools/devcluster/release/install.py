@@ -1,8 +1,9 @@
 """Installs a release with Helm, shows progress and explains failures."""
 
 import math
+import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from time import monotonic
@@ -11,6 +12,7 @@ from typing import Any
 import kr8s
 from kr8s.objects import Namespace
 
+from chartproof.chart.values import load_values, merge
 from chartproof.errors import ChartproofError
 from devcluster import CHART
 from devcluster.engine import PodStatus
@@ -27,6 +29,7 @@ SHOWN_WARNINGS = 8
 # again, and the kubelet takes 10 to 15 seconds to retry.
 GIVE_UP_AFTER_SECONDS = {"ErrImageNeverPull": 45, "ImagePullBackOff": 120, "InvalidImageName": 0}
 MAX_CRASHES = 3
+SAMPLE_REQUEST = re.compile(r"To run the sample on purpose, add `--set (\S+)`")
 FORBIDDEN = "violates PodSecurity"
 RESTRICTED = {"pod-security.kubernetes.io/enforce": "restricted"}
 
@@ -54,10 +57,26 @@ def install(target: Target, values: Mapping[str, Any], progress: Progress) -> No
                     raise HelmError(f"gave up: {reason}")
 
         try:
-            helm.upgrade(CHART, values, INSTALL_TIMEOUT_SECONDS, check_pods)
+            _upgrade(helm, values, check_pods)
         except HelmError as error:
             details = [line for line in diagnose(watch, since) if line not in str(error)]
             raise ChartproofError("\n".join([str(error), *details])) from error
+
+
+def _upgrade(helm: Helm, values: Mapping[str, Any], poll: Callable[[], None]) -> None:
+    """Upgrade the release, even if that replaces other code with the samples.
+
+    Ask for a sample only after the chart has refused. The request stays in the release's values,
+    where it would override `workerDefaults` in a later `helm upgrade --reuse-values`.
+    """
+    try:
+        helm.upgrade(CHART, values, INSTALL_TIMEOUT_SECONDS, poll)
+    except HelmError as error:
+        requests = SAMPLE_REQUEST.findall(str(error))
+        if not requests:
+            raise
+        with_samples = merge(values, load_values(sets=requests))
+        helm.upgrade(CHART, with_samples, INSTALL_TIMEOUT_SECONDS, poll)
 
 
 def run_tests(target: Target, progress: Progress) -> None:
