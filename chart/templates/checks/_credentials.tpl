@@ -99,6 +99,23 @@ password and permissions.
   {{- end }}
 {{- end -}}
 
+{{/* Reports a user whose password would also give administrator access. */}}
+{{- define "rabbitmq-workers.checks.sharedPasswords" -}}
+  {{- $auth := .facts.auth }}
+  {{- $privileged := dict
+        $auth.keys.erlangCookie "the Erlang cookie, which gives administrator access"
+        $auth.keys.password "the administrator's password" }}
+
+  {{- range $name, $_ := .Values.users }}
+    {{- $own := (get $.facts.users $name).credentials }}
+    {{- with and (eq $own.secret $auth.secret) (get $privileged $own.passwordKey) }}
+      - users.{{ $name }} would get {{ . }}, because it reads the key {{ $own.passwordKey }} of the
+        Secret {{ $own.secret }}. Create a separate Secret for this user, and set
+        users.{{ $name }}.existingSecret to its name
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
 {{/*
 Reports an existing Secret that Helm would delete, or that lacks keys, since pods would hang waiting
 for it. Needs access to the cluster. `generated` names the Secret that the chart stops generating

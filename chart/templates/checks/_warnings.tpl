@@ -95,20 +95,12 @@ don't do what they seem to.
   {{- end }}
 {{- end -}}
 
-{{/* Warns about a user who may do nothing, or who has the administrator's password. */}}
+{{/* Warns about a user who may do nothing. */}}
 {{- define "rabbitmq-workers.warnings.users" -}}
-  {{- $administrator := .facts.users.administrator.credentials }}
   {{- range $name, $user := .Values.users }}
     {{- if not (or .tags (get $.facts.permissions $name)) }}
       WARNING: users.{{ $name }} has no permissions, tags or workers, so its clients get 530
         NOT_ALLOWED. Set users.{{ $name }}.permissions, or remove the user.
-    {{- end }}
-
-    {{- $own := (get $.facts.users $name).credentials }}
-    {{- if and (eq $own.secret $administrator.secret) (eq $own.passwordKey $administrator.passwordKey) }}
-      WARNING: users.{{ $name }} has the administrator's password, because both read the key
-        {{ $own.passwordKey }} of the Secret {{ $own.secret }}. Create a separate Secret for this
-        user, and set users.{{ $name }}.existingSecret to its name.
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -32,6 +32,7 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
     {{- include "rabbitmq-workers.checks.permissions" . }}
     {{- include "rabbitmq-workers.checks.secrets" . }}
     {{- include "rabbitmq-workers.checks.ignoredPasswords" . }}
+    {{- include "rabbitmq-workers.checks.sharedPasswords" . }}
     {{- include "rabbitmq-workers.checks.cookie" . }}
     {{- include "rabbitmq-workers.checks.brokerReferences" . }}
 

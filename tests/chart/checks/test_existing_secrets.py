@@ -103,3 +103,26 @@ def test_env_from_with_the_secret_of_the_external_broker_is_accepted(render: Ren
     values = {"broker": {"enabled": False}, "externalBroker": {"existingSecret": "mine"}}
     cluster = cluster_with({"MQ_URL": OTHER_BROKER})
     assert render({**values, "producer": FROM_SECRET}, cluster).manifests
+
+
+@pytest.mark.parametrize(
+    ("key", "error"),
+    [("password", "the administrator's password"), ("erlang-cookie", "the Erlang cookie")],
+)
+def test_user_whose_password_gives_administrator_access_is_refused_until_it_has_its_own(
+    render_with: Render, key: str, error: str
+) -> None:
+    shared = (
+        "broker.auth.existingSecret=shop,users.app.existingSecret=shop,consumer.user=app",
+        f"users.app.secretKeys.password={key}",
+    )
+
+    (refusal,) = refusals(render_with, *shared)
+
+    assert refusal.startswith(f"users.app would get {error}")
+    for cure in (
+        "users.app.existingSecret=app",
+        "users.app.secretKeys.password=app-password",
+        "broker.auth.secretKeys.password=admin-password,broker.auth.secretKeys.erlangCookie=cookie",
+    ):
+        assert render_with(*shared, cure).manifests

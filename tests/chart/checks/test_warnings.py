@@ -302,22 +302,6 @@ def test_note_about_a_generated_password_needs_an_existing_secret_and_a_worker_t
     assert "generated password" not in render_with(*SAFE, *sets).notes
 
 
-def test_user_in_the_brokers_secret_gets_a_warning_only_with_the_administrators_key(
-    render_with: Render,
-) -> None:
-    shared = (*SAFE, OWN_SECRET, APP, "users.shop-app.existingSecret=shop-rabbitmq")
-
-    (warning,) = warnings(render_with(*shared))
-
-    assert warning.startswith("users.shop-app has the administrator's password")
-    for cure in (
-        "users.shop-app.existingSecret=shop-app",
-        "users.shop-app.secretKeys.password=app-password",
-        "broker.auth.secretKeys.password=admin-password",
-    ):
-        assert warnings(render_with(*shared, cure)) == []
-
-
 @pytest.mark.parametrize(("path", "url"), [("", ":15672 "), ("/rabbitmq", ":15672/rabbitmq/ ")])
 def test_url_of_the_ui_in_the_notes_ends_its_path_with_a_slash(
     render_with: Render, path: str, url: str

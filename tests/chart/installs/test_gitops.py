@@ -29,7 +29,7 @@ def guard_events(release: Release) -> list[str]:
         f"{PINNED},users.app.tags={{management}}",
         f"{PINNED},users.app.password=d",
         f"{PINNED},broker.tls.enabled=true",
-        "broker.auth.existingSecret=mine,users.app.existingSecret=mine",
+        "broker.auth.existingSecret=mine,users.app.existingSecret=app",
         "broker.enabled=false,externalBroker.existingSecret=mine",
     ],
 )
