@@ -262,7 +262,9 @@ Usage: dict "root" $ "name" NAME "key" DOTTED_KEY
 */}}
 {{- define "rabbitmq-workers.queue.path" -}}
   {{- $entry := dig .name dict .root.Values.queues -}}
-  {{- if hasKey $entry (splitList "." .key | first) -}}
+  {{- $isArgument := hasPrefix "arguments." .key -}}
+  {{- $hasArgument := hasKey ($entry.arguments | default dict) (trimPrefix "arguments." .key) -}}
+  {{- if $isArgument | ternary $hasArgument (hasKey $entry (splitList "." .key | first)) -}}
     queues.{{ .name }}.{{ .key }}
   {{- else -}}
     queueDefaults.{{ .key }}
