@@ -284,9 +284,9 @@ broker:
     # -- Type of the Service that clients use: ClusterIP, NodePort or LoadBalancer.
     type: ClusterIP
     # -- The ports to expose, such as [amqp], with the names that `nodePorts` lists. If empty, all
-    # ports are exposed. If you list ports, the chart creates a second Service,
-    # `<fullname>-broker-external`, with those ports and the settings of this section. The Service
-    # `<fullname>-broker` then stays inside the cluster.
+    # ports are exposed, except for the metrics ports that `nodePorts` doesn't name. If you list
+    # ports, the chart creates a second Service, `<fullname>-broker-external`, with those ports and
+    # the settings of this section. The Service `<fullname>-broker` then stays inside the cluster.
     ports: []
     # -- Annotations of the Service that exposes the ports.
     annotations: {}

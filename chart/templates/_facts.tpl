@@ -199,21 +199,32 @@ of them must work with another broker during this upgrade, which includes a brok
 {{- end -}}
 
 {{/*
-clientService: the name and ports of the Service that broker.service configures. The release's own
-pods need every port, so if broker.service.ports is set, the chosen ports get a second Service.
+- clientService: the name and ports of the Service that broker.service configures. The release's own
+  pods need every port, so if broker.service.ports is set, the chosen ports get a second Service.
+- hiddenMetrics: the metrics ports that an exposed Service leaves out, because they need no login.
+  They get a Service of their own.
 */}}
 {{- define "rabbitmq-workers.facts.clientService" -}}
-  {{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
+  {{- $service := .Values.broker.service -}}
+  {{- $exposed := list -}}
+  {{- $hidden := list -}}
 
-  {{- if .Values.broker.service.ports -}}
-    {{- $chosen := list -}}
-    {{- range .facts.ports -}}
-      {{- if has .name $.Values.broker.service.ports -}}
-        {{- $chosen = append $chosen . -}}
+  {{- range .facts.ports -}}
+    {{- $isPrivate := and (eq .for "metrics") (not (get $service.nodePorts .name)) -}}
+    {{- if $service.ports -}}
+      {{- if has .name $service.ports -}}
+        {{- $exposed = append $exposed . -}}
       {{- end -}}
+    {{- else if and $isPrivate (ne $service.type "ClusterIP") -}}
+      {{- $hidden = append $hidden . -}}
+    {{- else -}}
+      {{- $exposed = append $exposed . -}}
     {{- end -}}
-    {{- $_ := set .facts "clientService" (dict "name" (printf "%s-external" .facts.broker) "ports" $chosen) -}}
   {{- end -}}
+
+  {{- $name := empty $service.ports | ternary .facts.broker (print .facts.broker "-external") -}}
+  {{- $_ := set .facts "clientService" (dict "name" $name "ports" $exposed) -}}
+  {{- $_ := set .facts "hiddenMetrics" $hidden -}}
 {{- end -}}
 
 {{/*

@@ -47,6 +47,21 @@ spec:
   ports:
     {{- $ports := $.facts.clientService.ports }}
     {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" $ports "nodePorts" .nodePorts) }}
+{{- with $.facts.hiddenMetrics }}
+---
+# Keeps the metrics inside the cluster.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rabbitmq-workers.metadata" (merge (dict "suffix" "metrics") $scope) | nindent 2 }}
+spec:
+  type: ClusterIP
+  {{- include "rabbitmq-workers.broker.ipFamilies" $.Values.broker.service }}
+  selector:
+    {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 4 }}
+  ports:
+    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" . "nodePorts" dict) }}
+{{- end }}
 ---
 # Gives each broker a DNS name before it is ready, because brokers must find each other to become ready.
 apiVersion: v1

@@ -148,6 +148,9 @@ ready, or a rollout is unfinished, the switch may be the repair.
 
   {{- $service := .Values.broker.service }}
   {{- $serviceNames := list .facts.broker .facts.clientService.name (printf "%s-nodes" .facts.broker) }}
+  {{- if .facts.hiddenMetrics }}
+    {{- $serviceNames = append $serviceNames (printf "%s-metrics" .facts.broker) }}
+  {{- end }}
   {{- if has $service.alias $serviceNames }}
     - broker.service.alias is {{ $service.alias }}, but the release already has a Service of that
       name: remove the alias

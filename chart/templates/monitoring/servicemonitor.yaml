@@ -29,8 +29,13 @@ spec:
         {{- end }}
       {{- end }}
       {{- $isDetailed := eq $path "/metrics/detailed" }}
-      {{- if or $isDetailed $monitor.relabelings }}
+      {{- if or $.facts.hiddenMetrics $isDetailed $monitor.relabelings }}
       relabelings:
+        {{- /* The alerts and dashboards select the brokers' Service, and not the one with the metrics. */}}
+        {{- range empty $.facts.hiddenMetrics | ternary list (list "service" "job") }}
+        - replacement: {{ quote $.facts.broker }}
+          targetLabel: {{ . }}
+        {{- end }}
         {{- if $isDetailed }}
         {{- /*
         Both endpoints share a Service, pod and port. Without a distinct label, metrics such as `up`

@@ -272,4 +272,4 @@ def test_load_balancer_settings_reach_the_service(render: Render) -> None:
     assert found["loadBalancerSourceRanges"] == ["10.0.0.0/8"]
     assert found["externalTrafficPolicy"] == "Local"
     node_ports = {port["name"]: port.get("nodePort") for port in found["ports"]}
-    assert node_ports == {"amqp": 30672, "management": None, "metrics": None}
+    assert node_ports == {"amqp": 30672, "management": None}

@@ -171,3 +171,57 @@ def test_upgrade_that_replaces_no_load_balancer_is_accepted(
     render: Render, old: dict[str, Any], new: dict[str, Any]
 ) -> None:
     assert render(service(new), upgrade_from(render(service(old)))).manifests
+
+
+def port_names(release: Release, service: str) -> list[str]:
+    return [port["name"] for port in release.get("Service", service).body["spec"]["ports"]]
+
+
+@pytest.mark.parametrize("type_", ["LoadBalancer", "NodePort"])
+@pytest.mark.parametrize(
+    ("sets", "exposed"),
+    [
+        ("broker.tls.enabled=false", ["amqp", "management"]),
+        ("broker.tls.enabled=true", ["amqps", "management-tls"]),
+        ("broker.service.nodePorts.metrics=30092", ["amqp", "management", "metrics"]),
+        (
+            "broker.tls.enabled=true,broker.tls.plainListeners=true,"
+            "broker.service.nodePorts.metrics=30092",
+            ["amqp", "management", "metrics", "amqps", "management-tls"],
+        ),
+    ],
+)
+def test_exposed_service_has_only_the_named_metrics_and_prometheus_scrapes_them_once(
+    render_with: Render, type_: str, sets: str, exposed: list[str]
+) -> None:
+    release = render_with(
+        f"broker.service.type={type_},monitoring.serviceMonitor.enabled=true", sets
+    )
+    broker = release.get("Service", "broker")
+    monitor = release.get("ServiceMonitor", "broker").body["spec"]
+
+    assert broker.body["spec"]["type"] == type_
+    assert port_names(release, "broker") == exposed
+
+    selector = monitor["selector"]["matchLabels"].items()
+    services = release.of_kind("Service")
+    selected = [each for each in services if selector <= each.body["metadata"]["labels"].items()]
+    for endpoint in monitor["endpoints"]:
+        (scraped,) = (it for it in selected if endpoint["port"] in port_names(release, it.name))
+
+        # The alerts and dashboards select the brokers' metrics by these labels.
+        labels = {"service": scraped.name, "job": scraped.name}
+        labels |= {it["targetLabel"]: it["replacement"] for it in endpoint.get("relabelings", [])}
+        assert labels["service"] == labels["job"] == broker.name
+        assert scraped == broker or scraped.body["spec"]["type"] == "ClusterIP"
+
+
+def test_metrics_stay_in_an_internal_service_and_in_one_that_lists_them(
+    render_with: Render,
+) -> None:
+    listed = render_with("broker.service.type=LoadBalancer,broker.service.ports={amqp,metrics}")
+
+    assert port_names(listed, "broker-external") == ["amqp", "metrics"]
+    for release in (listed, render_with()):
+        assert "metrics" in port_names(release, "broker")
+        assert "broker-metrics" not in [each.short_name for each in release.of_kind("Service")]

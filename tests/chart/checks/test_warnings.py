@@ -80,7 +80,7 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             ["broker.tls.enabled=true", *MQTT],
             "broker.extraPorts has mqtt, but broker.tls only covers AMQP, management and metrics",
         ),
-        ([EXPOSED], "it exposes amqp, management, metrics unencrypted"),
+        ([EXPOSED], "it exposes amqp, management unencrypted"),
         (["users.app.password=a"], "users.app has no permissions, tags or workers"),
         (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
         (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
