@@ -53,7 +53,8 @@ def await_overrides(deployment: Deployment, *expected: tuple[str, str]) -> list[
 def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_is_followed(
     deployment: Deployment,
 ) -> None:
-    ours = {"ours": {"pattern": "^audit$", "priority": 5, "definition": TTL}}
+    route = {"dead-letter-exchange": "audit.dead"}
+    ours = {"ours": {"pattern": "^audit$", "priority": 5, "definition": TTL | route}}
     deployment.upgrade({"queues": {"jobs": {}, "audit": {}}, "policies": ours})
     by_hand = {"pattern": "^jobs$", "priority": 1}
     deployment.send("PUT", "policies", "/", "ttl", **by_hand, definition=TTL)
@@ -73,6 +74,34 @@ def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_
         channel.basic_get("jobs")
         channel.basic_reject(1, requeue=False)
     wait_until(lambda: deployment.depth("jobs.dead") == 1)
+
+
+@needs_broker
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("queue", "harmful", "harmless", "effect"),
+    [
+        ("test.dead", {"delivery-limit": 0}, {"delivery-limit": -1}, "can delete it"),
+        ("test.delay.5s", {"overflow": "drop-head"}, {"overflow": "reject-publish"}, "be lost"),
+        ("test.delay.5s", {"expires": 3_600_000}, {"max-length": 1000}, "be lost"),
+    ],
+)
+def test_policy_that_endangers_dead_letters_or_retries_is_an_error_until_it_is_corrected(
+    deployment: Deployment,
+    queue: str,
+    harmful: dict[str, object],
+    harmless: dict[str, object],
+    effect: str,
+) -> None:
+    by_hand = {"pattern": f"^{queue}$", "priority": 1}
+    deployment.send("PUT", "policies", "/", "mine", **by_hand, definition=harmful)
+
+    (finding,) = await_overrides(deployment, (f"queue {queue}", "error"))
+    assert finding.message.startswith("the policy mine ")
+    assert effect in finding.next_step
+
+    deployment.send("PUT", "policies", "/", "mine", **by_hand, definition=harmless)
+    await_overrides(deployment)
 
 
 @needs_broker

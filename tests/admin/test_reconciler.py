@@ -187,7 +187,8 @@ def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
 def test_leftover_keeps_the_protective_keys_of_a_removed_policy(deployment: Deployment) -> None:
     protection = {"delivery-limit": -1, "overflow": "reject-publish"}
     safe = {"pattern": "^jo", "priority": 3, "definition": protection | {"max-length": 9}}
-    deployment.upgrade({"queues": {"jobs": {"deliveryLimit": 5}}, "policies": {"safe": safe}})
+    jobs = {"deliveryLimit": 5, "deadLetter": {"enabled": False}}
+    deployment.upgrade({"queues": {"jobs": jobs}, "policies": {"safe": safe}})
     deployment.upgrade({})
     assert (deployment.policy("safe"), deployment.policy("jobs")) == (None, protection)
     applied = deployment.pod.reconciler.applied

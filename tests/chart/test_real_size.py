@@ -161,8 +161,10 @@ def test_listed_permission_that_matches_only_some_names_keeps_the_others(
 
 def test_notes_for_30_queues_and_workers_list_ten_and_count_the_rest(render: Render) -> None:
     workers = {queue.replace(".", "-"): {"role": "consumer", "queues": [queue]} for queue in QUEUES}
-    policy = {"pattern": "ed$", "priority": 1, "definition": {"message-ttl": 1}}
-    values = {"workers": workers, "queueDefaults": {"type": "classic"}, "policies": {"ttl": policy}}
+    route = {"dead-letter-exchange": "amq.fanout"}
+    policy = {"pattern": "ed$", "priority": 1, "definition": route | {"message-ttl": 1}}
+    defaults = {"type": "classic", "consumerTimeoutSeconds": 3600}
+    values = {"workers": workers, "queueDefaults": defaults, "policies": {"ttl": policy}}
 
     notes = render(values | {"consumer": {"enabled": False}}).notes
 

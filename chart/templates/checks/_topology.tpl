@@ -117,46 +117,6 @@
   {{- end }}
 {{- end -}}
 
-{{/*
-Reports policies that would delete messages from the chart's queues. These are errors, because the
-messages would be gone before anybody read a warning. Also reports mirroring.
-*/}}
-{{- define "rabbitmq-workers.checks.policies" -}}
-  {{- range $key, $policy := .Values.policies }}
-    {{- $definition := $policy.definition | default dict }}
-    {{- if get $definition "ha-mode" }}
-      - policies.{{ $key }} has ha-mode, but RabbitMQ 4 has no mirroring. Remove the ha- keys, or
-        the policy. To replicate queues, list them in queues
-    {{- end }}
-
-    {{- $dropsOldest := and (pick $definition "max-length" "max-length-bytes") (not $definition.overflow) }}
-    {{- range $name, $queue := $.facts.queues }}
-      {{- if include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
-        {{- $wins := and (gt (int $policy.priority) 0) (regexMatch $policy.pattern $name) }}
-        {{- if and $dropsOldest $wins (ne $queue.type "stream") }}
-          - policies.{{ $key }} limits the queue {{ $name }} without `overflow`, so RabbitMQ would
-            drop its oldest messages. Set queues.{{ $name }}.maxLength or maxLengthBytes instead, or
-            add `overflow: reject-publish` to the definition
-        {{- end }}
-
-        {{- $hasDelayQueues := hasKey $.facts.consumers $name }}
-        {{- if and $definition.expires $hasDelayQueues (regexMatch $policy.pattern (print $name ".delay.6h")) }}
-          - policies.{{ $key }} has `expires` and matches {{ $name }}.delay.6h, so RabbitMQ would
-            delete that queue with its waiting messages: narrow the pattern
-        {{- end }}
-      {{- end }}
-    {{- end }}
-  {{- end }}
-{{- end -}}
-
-{{/* Prints "true" if a policy is for a queue's virtual host and type. Usage: dict "policy" POLICY "queue" QUEUE */}}
-{{- define "rabbitmq-workers.policy.isFor" -}}
-  {{- $types := list "all" "queues" (printf "%s_queues" .queue.type) -}}
-  {{- $isForType := has (.policy.applyTo | default "all") $types -}}
-  {{- $isForVhost := eq (.policy.vhost | default "/") .queue.vhost -}}
-  {{- if and $isForVhost $isForType }}true{{ end -}}
-{{- end -}}
-
 {{/* Reports bindings that the reconciler couldn't mark or remove. */}}
 {{- define "rabbitmq-workers.checks.bindings" -}}
   {{- range .facts.bindings }}

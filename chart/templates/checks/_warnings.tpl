@@ -139,7 +139,7 @@ don't do what they seem to.
 
 {{/*
 Warns about a user's policy that displaces the chart's, or loses to it. RabbitMQ applies only one policy
-to a queue, so one with a higher priority removes the chart's dead-lettering and consumer timeout.
+to a queue, so one with a higher priority removes the chart's consumer timeout.
 */}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
   {{- $queuesWithPolicy := dict }}
@@ -154,14 +154,10 @@ to a queue, so one with a higher priority removes the chart's dead-lettering and
       {{- $_ := set $queuesWithPolicy (print $name ".dead") (dict "type" "quorum" "vhost" $queue.vhost) }}
     {{- end }}
 
-    {{- range $key, $policy := $.Values.policies }}
-      {{- $wins := include "rabbitmq-workers.policy.wins" (dict "policy" $policy "name" $name "queue" $queue) }}
-
-      {{- if and $wins $hasDeadLetters (not (hasKey .definition "dead-letter-exchange")) }}
-        WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
-          no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or
-          narrow the pattern.
-      {{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
+    {{- $scope := dict "root" $ "name" $name "queue" $queue }}
+    {{- range $key, $policy := include "rabbitmq-workers.policies.obeyed" $scope | fromJson }}
+      {{- $dropsTimeout := and $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
+      {{- if and $dropsTimeout (gt (int .priority) 0) }}
         WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
           no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow
           the pattern.
@@ -170,10 +166,9 @@ to a queue, so one with a higher priority removes the chart's dead-lettering and
   {{- end }}
 
   {{- range $key, $policy := .Values.policies }}
-    {{- $raised := set (deepCopy $policy) "priority" 1 }}
     {{- range $name, $queue := $queuesWithPolicy }}
-      {{- $wouldWin := include "rabbitmq-workers.policy.wins" (dict "policy" $raised "name" $name "queue" $queue) }}
-      {{- if and $wouldWin (not (hasKey $policy "priority")) }}
+      {{- $matches := include "rabbitmq-workers.policy.matches" (dict "policy" $policy "name" $name "queue" $queue) }}
+      {{- if and $matches (not (hasKey $policy "priority")) }}
         WARNING: policies.{{ $key }} has no effect on the queue {{ $name }}, or on any other queue that
           has one of the chart's own policies. Move its settings to the queue's entry of queues
         {{- if not (hasSuffix ".dead" $name) }} or to queueDefaults{{ end }}, as in
@@ -185,21 +180,6 @@ to a queue, so one with a higher priority removes the chart's dead-lettering and
   {{- end }}
 {{- end -}}
 
-{{/*
-Prints "true" if a user's policy may replace the chart's policy for a queue.
-Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
-*/}}
-{{- define "rabbitmq-workers.policy.wins" -}}
-  {{- $isFor := include "rabbitmq-workers.policy.isFor" . -}}
-  {{- /*
-  Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
-  "|PATTERN" matches the empty string unless it fails to compile.
-  */ -}}
-  {{- $compiles := regexMatch (printf "|%s" .policy.pattern) "" -}}
-  {{- $mayMatch := or (regexMatch .policy.pattern .name) (not $compiles) -}}
-  {{- if and $isFor (gt (int .policy.priority) 0) $mayMatch }}true{{ end -}}
-{{- end -}}
-
 {{/* Warns when a handler may run for longer than RabbitMQ waits for its acknowledgement. */}}
 {{- define "rabbitmq-workers.warnings.timeouts" -}}
   {{- $config := print .Values.broker.extraConfig "\n" .Values.broker.advancedConfig }}
@@ -208,7 +188,8 @@ Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
   {{- range $name, $queue := .facts.queues }}
     {{- $isSetElsewhere := or $isInConfig (dig "arguments" "x-consumer-timeout" 0 $queue) }}
     {{- range $.Values.policies }}
-      {{- $wins := include "rabbitmq-workers.policy.wins" (dict "policy" . "name" $name "queue" $queue) }}
+      {{- $matches := include "rabbitmq-workers.policy.matches" (dict "policy" . "name" $name "queue" $queue) }}
+      {{- $wins := and $matches (gt (int .priority) 0) }}
       {{- $isSetElsewhere = or $isSetElsewhere (and $wins (hasKey .definition "consumer-timeout")) }}
     {{- end }}
     {{- $limit := $queue.consumerTimeoutSeconds | default 1800 | int }}

@@ -89,30 +89,6 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             "consumer consumes from orders, and queues.orders.type is classic",
         ),
         (
-            [
-                "policies.all.pattern=.*",
-                "policies.all.priority=1",
-                "policies.all.definition.message-ttl=9",
-            ],
-            "policies.all overrides the chart's policy for the queue test",
-        ),
-        (
-            [
-                r"policies.most.pattern=^(?!amq\.).*",
-                "policies.most.priority=1",
-                "policies.most.definition.max-length=9",
-            ],
-            "policies.most overrides the chart's policy for the queue test",
-        ),
-        (
-            [
-                "queues.rest.type=classic,queues.rest.deadLetter.queue=test",
-                "policies.all.pattern=.*,policies.all.applyTo=classic_queues",
-                "policies.all.priority=1,policies.all.definition.message-ttl=9",
-            ],
-            "policies.all overrides the chart's policy for the queue rest",
-        ),
-        (
             [*OVERRIDING, "policies.all.pattern=^test$,queues.test.consumerTimeoutSeconds=3600"],
             "for the queue test and has no consumer-timeout",
         ),

@@ -103,7 +103,7 @@ def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -
 
 
 def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Render) -> None:
-    plain = {"pattern": ".*", "definition": {"message-ttl": 10}}
+    plain = {"pattern": ".*", "definition": {"dead-letter-exchange": "test.dead"}}
     given = {"last": -1, "zero": 0, "first": 1}
     policies = {name: {**plain, "priority": priority} for name, priority in given.items()}
     release = render({"policies": {**policies, "plain": plain}})

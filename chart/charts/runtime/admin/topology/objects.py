@@ -151,13 +151,16 @@ def _dead_letter_queue(name: str, vhost: str, series: Series) -> Body:
         # policy, the queue escapes the limits of a broader policy.
         return {**queue, "overflow": "reject-publish"}
 
-    # The argument holds even if another policy outranks ours. The policy has the same setting, for
-    # an existing queue that was declared without the argument.
+    # The argument holds under a policy that outranks ours, unless that policy has a delivery-limit.
+    # Our policy has the same setting, for an existing queue that was declared without the argument.
     return {**queue, "arguments": {"x-delivery-limit": NO_LIMIT}}
 
 
 def _delay_queues(queue: str, vhost: str) -> Iterator[Body]:
-    """Describe a queue's delay queues. They use arguments, so that no policy can reroute them."""
+    """Describe a queue's delay queues.
+
+    No policy can change the route in their arguments, but a policy's `overflow` beats x-overflow.
+    """
     for name, seconds in delay_queue_names(queue).items():
         arguments = {
             "x-message-ttl": seconds * 1000,

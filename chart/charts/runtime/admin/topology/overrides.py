@@ -9,11 +9,13 @@ from admin.common.findings import Finding
 from admin.common.management import Management, list_path
 from admin.common.settings import Release
 from admin.topology.marks import queue_policy
+from admin.topology.objects import NO_LIMIT, delay_target
 from admin.topology.policies import group_by_name, name_without_limits
 
 COLUMNS = "vhost,name,policy,operator_policy,effective_policy_definition"
 DEAD_LETTER_KEYS = ("dead-letter-exchange", "dead-letter-routing-key")
 LOST_ROUTE = "Failed messages miss their dead-letter queue."
+LIMITED_LOOKS = "Looking at a dead letter can delete it."
 
 
 def override_findings(api: Management, release: Release) -> Iterator[Finding]:
@@ -23,12 +25,15 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
 
     for row in api.get(f"{list_path('queues', release)}?columns={COLUMNS}"):
         queue = Key("queue", row["vhost"], row["name"])
+        if _is_delay_queue(queue, release):
+            yield from _delay_findings(queue, row)
+
         own = policies.get((queue.vhost, queue_policy(queue, release.owner).name))
         obeyed = policies.get((queue.vhost, name_without_limits(row.get("policy") or "")))
         if not own or not obeyed:
             continue
 
-        # Skip entries of the value `policies`: the chart already warns about those.
+        # Skip entries of the value `policies`: the chart checks those when it renders.
         if not obeyed["name"].startswith(f"{release.owner}:"):
             cause = f"the policy {obeyed['name']} displaces its own"
             yield from _compare(queue, cause, own["definition"], obeyed["definition"])
@@ -37,6 +42,22 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
             cause = f"the operator policy {row['operator_policy']} applies"
             effective = row["effective_policy_definition"]
             yield from _compare(queue, cause, obeyed["definition"], effective)
+
+
+def _is_delay_queue(queue: Key, release: Release) -> bool:
+    return delay_target(queue.name).removesuffix(".dead") in release.queues
+
+
+def _delay_findings(queue: Key, row: Body) -> Iterator[Finding]:
+    """Report the settings that harm a delay queue. A policy's `overflow` beats the argument."""
+    definition = row.get("effective_policy_definition") or {}
+    policies = " or ".join(filter(None, (row.get("policy"), row.get("operator_policy"))))
+
+    for name, harmless in {"overflow": "reject-publish", "expires": None}.items():
+        if definition.get(name, harmless) != harmless:
+            message = f"the policy {policies} applies, so {name} is {definition[name]}"
+            step = "Messages that wait for a retry can be lost. Narrow the policy's pattern."
+            yield Finding("error", "override", str(queue), message, step)
 
 
 def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Finding]:
@@ -52,8 +73,15 @@ def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Find
     step = "In the management UI, give that policy the queue's settings, or narrow its pattern."
     if loses_dead_letters(wanted, found):
         yield Finding("error", "override", str(queue), message, f"{LOST_ROUTE} {step}")
+    elif queue.name.endswith(".dead") and _adds_delivery_limit(wanted, found):
+        yield Finding("error", "override", str(queue), message, f"{LIMITED_LOOKS} {step}")
     else:
         yield Finding("warning", "override", str(queue), message, step)
+
+
+def _adds_delivery_limit(wanted: Body, found: Body) -> bool:
+    limit = "delivery-limit"
+    return bool(wanted.get(limit, NO_LIMIT) < 0 <= found.get(limit, NO_LIMIT))
 
 
 def loses_dead_letters(wanted: Body, found: Body) -> bool:
