@@ -51,7 +51,7 @@ def delay_queue_name(queue: str, suffix: str) -> str:
 def delay_queues(queue: str) -> dict[str, dict[str, Any]]:
     """Return the delay queues of `queue`: each name with the arguments to declare it with.
 
-    The settings are queue arguments, because no policy can override those.
+    No policy can change the route in these arguments, but a policy's `overflow` beats x-overflow.
     """
     return {
         delay_queue_name(queue, suffix): {
