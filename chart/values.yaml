@@ -587,7 +587,7 @@ workerDefaults:
   pool: threads
   # -- How many seconds a handler may run before its message counts as failed. 0 means the default
   # of 1500 seconds (25 minutes), so a longer job needs this value or a `timeout` in its code.
-  # For more than 1800 seconds, also raise `consumerTimeoutSeconds` in the queue's entry of `queues`.
+  # Above 1800 seconds, the chart raises the default of the queues' `consumerTimeoutSeconds` to fit.
   timeoutSeconds: 0
   # -- The most messages that a batch handler gets in one call. The default, 0, means 50, or half of
   # `prefetch` if that is less.

@@ -109,6 +109,9 @@ reconciler declares it along with NAME.
     {{- end -}}
 
     {{- if not $isDeadLetterQueue -}}
+      {{- with include "rabbitmq-workers.queue.consumerTimeout" (dict "root" $ "name" $name "queue" $queue) -}}
+        {{- $_ := set $queue "consumerTimeoutSeconds" (int .) -}}
+      {{- end -}}
       {{- $_ := set $queues $name $queue -}}
     {{- end -}}
   {{- end -}}
@@ -169,6 +172,38 @@ Usage: dict "root" $ "name" NAME "overrides" (its entry)
     {{- end -}}
   {{- end -}}
   {{- toJson $defaults -}}
+{{- end -}}
+
+{{/*
+Prints a default for a queue's consumerTimeoutSeconds, if a handler may run for longer than the 1800
+seconds for which RabbitMQ waits. The formula is that of consumer_timeout in the library's options.py.
+Usage: dict "root" $ "name" NAME "queue" QUEUE
+*/}}
+{{- define "rabbitmq-workers.queue.consumerTimeout" -}}
+  {{- $seconds := 0 -}}
+  {{- range get .root.facts.consumers .name | default list -}}
+    {{- $timeout := $.queue.timeoutSeconds | default .componentValues.timeoutSeconds | ceil | int -}}
+    {{- if gt $timeout 1800 -}}
+      {{- $batch := $.queue.batch | default .componentValues.batch | max 1 -}}
+      {{- $slots := $.queue.concurrency | default .componentValues.concurrency | max 1 -}}
+      {{- $prefetch := $.queue.prefetch | default .componentValues.prefetch | max 1 -}}
+      {{- $calls := divf $prefetch (mul $slots $batch) | ceil | int -}}
+      {{- if gt $batch 1 -}}
+        {{- $calls = mul $calls (add1 $batch) -}}
+      {{- end -}}
+      {{- $seconds = mul (add1 $calls) $timeout | add 300 | max $seconds -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- if and $seconds (dig "adopt" true .queue) -}}
+    {{- $config := print .root.Values.broker.extraConfig "\n" .root.Values.broker.advancedConfig -}}
+    {{- $isSet := or .queue.consumerTimeoutSeconds (dig "arguments" "x-consumer-timeout" 0 .queue) -}}
+    {{- $isSet = or $isSet (regexMatch `(?m)^[^#%\n]*\bconsumer_timeout\b` $config) -}}
+    {{- range include "rabbitmq-workers.policies.obeyed" . | fromJson -}}
+      {{- $isSet = or $isSet (and (gt (int .priority) 0) (hasKey .definition "consumer-timeout")) -}}
+    {{- end -}}
+    {{- if not $isSet }}{{ $seconds }}{{ end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/*

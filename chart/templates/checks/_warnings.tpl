@@ -19,9 +19,6 @@ don't do what they seem to.
   {{- if .facts.hasReconciler }}
     {{- $queues := include "rabbitmq-workers.warnings.queues" . | include "rabbitmq-workers.unwrap" }}
     {{- include "rabbitmq-workers.firstLines" (dict "text" $queues "more" "WARNING: and %d more about queues.") }}
-
-    {{- $timeouts := include "rabbitmq-workers.warnings.timeouts" . | include "rabbitmq-workers.unwrap" }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" $timeouts "more" "WARNING: and %d more about timeouts.") }}
   {{- end }}
 
   {{- $sidecars := include "rabbitmq-workers.warnings.sidecars" . | include "rabbitmq-workers.unwrap" }}
@@ -117,7 +114,7 @@ don't do what they seem to.
   {{- end }}
 {{- end -}}
 
-{{/* Warns when a failing message would be redelivered forever, or dropped. */}}
+{{/* Warns when a message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
   {{- range $worker := .facts.workers -}}
     {{- range $queue := eq .role "consumer" | ternary .queues list -}}
@@ -125,6 +122,14 @@ don't do what they seem to.
         {{- $setting := include "rabbitmq-workers.queue.path" (dict "root" $ "name" $queue "key" "type") }}
         WARNING: {{ $worker.path }} consumes from {{ $queue }}, and {{ $setting }} is classic: a
           message that crashes the worker is redelivered forever. Use quorum.
+      {{- end }}
+
+      {{- $timeout := dig $queue "timeoutSeconds" 0 $.Values.queues | default $worker.componentValues.timeoutSeconds }}
+      {{- $limit := dig $queue "consumerTimeoutSeconds" 0 $.facts.queues | int }}
+      {{- if and $limit (gt (int $timeout) $limit) }}
+        {{- $setting := dict "root" $ "name" $queue "key" "consumerTimeoutSeconds" }}
+        WARNING: {{ include "rabbitmq-workers.queue.path" $setting }} is {{ $limit }}, so RabbitMQ takes a
+          message back before the timeoutSeconds of {{ $worker.path }}. Raise it, or remove it.
       {{- end }}
 
       {{- with dig $queue "deadLetter" dict $.Values.queues }}
@@ -175,35 +180,6 @@ to a queue, so one with a higher priority removes the chart's consumer timeout.
           docs/guides/chart/queues.md#let-messages-expire. If the policy is meant only for exchanges or
           other queues, set policies.{{ $key }}.priority to 0.
         {{- break }}
-      {{- end }}
-    {{- end }}
-  {{- end }}
-{{- end -}}
-
-{{/* Warns when a handler may run for longer than RabbitMQ waits for its acknowledgement. */}}
-{{- define "rabbitmq-workers.warnings.timeouts" -}}
-  {{- $config := print .Values.broker.extraConfig "\n" .Values.broker.advancedConfig }}
-  {{- $isInConfig := regexMatch `(?m)^[^#%\n]*\bconsumer_timeout\b` $config }}
-
-  {{- range $name, $queue := .facts.queues }}
-    {{- $isSetElsewhere := or $isInConfig (dig "arguments" "x-consumer-timeout" 0 $queue) }}
-    {{- range $.Values.policies }}
-      {{- $matches := include "rabbitmq-workers.policy.matches" (dict "policy" . "name" $name "queue" $queue) }}
-      {{- $wins := and $matches (gt (int .priority) 0) }}
-      {{- $isSetElsewhere = or $isSetElsewhere (and $wins (hasKey .definition "consumer-timeout")) }}
-    {{- end }}
-    {{- $limit := $queue.consumerTimeoutSeconds | default 1800 | int }}
-
-    {{- range get $.facts.consumers $name | default list }}
-      {{- $own := dig $name "timeoutSeconds" 0 $.Values.queues }}
-      {{- $section := hasKey .overrides "timeoutSeconds" | ternary .path "workerDefaults" }}
-      {{- $timeout := $own | default .componentValues.timeoutSeconds | ceil | int }}
-      {{- if and (gt $timeout $limit) (not $isSetElsewhere) }}
-        {{- /* As consumer_timeout in the library's options.py: a message may wait for one other job. */}}
-        WARNING: {{ empty $own | ternary $section (print "queues." $name) }}.timeoutSeconds is
-          {{ $timeout }}, but RabbitMQ takes a message of the queue {{ $name }} back after {{ $limit }}
-          seconds, so a longer job never succeeds. Set queues.{{ $name }}.consumerTimeoutSeconds to
-          at least {{ mul 2 $timeout | add 300 }}, or more if you set prefetch or use batches.
       {{- end }}
     {{- end }}
   {{- end }}
