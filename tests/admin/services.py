@@ -50,6 +50,7 @@ class Service:
 
     def __init__(self, chart: Chart, broker: Broker, vhost: str, name: str) -> None:
         self._chart = chart
+        self._live: Release | None = None
         self.name = name
         self.owner = f"{name}.{name}-rabbitmq-workers"
         self.pod = ReconcilerPod(None)
@@ -71,14 +72,15 @@ class Service:
     def admit(self, release: Release) -> tuple[bool, str]:
         """Run the admission hook for a revision, and return whether it passed, and its output."""
         folder = self.pod.folder.with_name("guard")
-        write_files(folder, mounted(release, self.secrets, "guard"))
+        write_files(folder, mounted(release, self.secrets, "guard", self._live))
         settings = Settings.from_environment(variables(pod_spec(release, "guard")))
         with redirect_stdout(StringIO()) as output:
             return admit(replace(settings, folder=folder)), output.getvalue()
 
     def attempt(self, values: Values) -> list[Finding]:
         """Deploy a revision without its hooks, and return the findings of one pass."""
-        self.pod.deploy(self.render(values), self.secrets)
+        self._live = self.render(values)
+        self.pod.deploy(self._live, self.secrets)
         return self.pod.reconcile()
 
     def upgrade(self, values: Values) -> list[Finding]:
@@ -88,6 +90,7 @@ class Service:
         assert is_admitted, output
         assert "not checked" not in output
 
+        self._live = release
         self.pod.deploy(release, self.secrets)
         findings = self.pod.reconcile()
         assert Status("", findings).drift == [], findings

@@ -65,13 +65,22 @@ def variables(pod: Mapping[str, Any]) -> dict[str, str]:
 
 
 def mounted(
-    release: Release, others: Secrets | None = None, name: str = "reconciler"
+    release: Release,
+    others: Secrets | None = None,
+    name: str = "reconciler",
+    live: Release | None = None,
 ) -> dict[str, str]:
-    """Return the files in a pod's volume `secrets`. `others` are Secrets outside the release."""
+    """Return the files in a pod's volume `secrets`. `others` are Secrets outside the release.
+
+    A hook that runs before an upgrade sees the ConfigMaps of the revision `live`.
+    """
     secrets = dict(others or {})
     for manifest in release.of_kind("Secret"):
         secrets[manifest.name] = manifest.body["stringData"]
-    config_maps = {each.name: each.body.get("data", {}) for each in release.of_kind("ConfigMap")}
+
+    stored = [each for each in (live or release).of_kind("ConfigMap") if not each.is_hook]
+    hooks = [each for each in release.of_kind("ConfigMap") if each.is_hook]
+    config_maps = {each.name: each.body.get("data", {}) for each in [*stored, *hooks]}
 
     (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "secrets")
     files: dict[str, str] = {}

@@ -60,6 +60,10 @@ generated credentials, so these options make the guard refuse.
 - {{ print "--version=" .facts.version | quote }}
 {{- end }}
 
+{{- if include "rabbitmq-workers.guard.mayChangeQueues" . }}
+- --check-queues
+{{- end }}
+
 {{- /*
 Without `lookup`, an unset broker.replicas renders as 1, even if the release has more brokers.
 --keep-size makes the guard refuse such an accidental scale-down.
@@ -92,6 +96,58 @@ Without `lookup`, an unset broker.replicas renders as 1, even if the release has
     The guard of an earlier upgrade is still scaling down, although Helm has stopped waiting for it.
     Only a new guard stops it.
     */ -}}
+    true
+  {{- end -}}
+{{- end -}}
+
+{{/*
+Prints the part of a desired.json that RabbitMQ fixes when it creates a queue or an exchange, as
+JSON. In charts/runtime/admin, common/fixed_settings.py reads it.
+Usage: the text of desired.json
+*/}}
+{{- define "rabbitmq-workers.guard.fixedSettings" -}}
+  {{- $fixed := dict "queues" list "exchanges" list -}}
+  {{- range $section, $entries := pick (fromJson .) "queues" "exchanges" -}}
+    {{- range $entries -}}
+      {{- $entry := pick . "name" "vhost" "type" "arguments" "adopt" -}}
+      {{- $_ := set $fixed $section (append (get $fixed $section) $entry) -}}
+    {{- end -}}
+  {{- end -}}
+{
+  "exchanges": {{ include "rabbitmq-workers.state.lines" $fixed.exchanges }},
+  "queues": {{ include "rabbitmq-workers.state.lines" $fixed.queues }}
+}
+{{- end -}}
+
+{{/*
+Prints "true" if an upgrade may change the type or the arguments of a queue or an exchange. A new
+entry counts too, unless it is a plain one, because its queue may be left from an earlier revision.
+Usage: root
+*/}}
+{{- define "rabbitmq-workers.guard.mayChangeQueues" -}}
+  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") -}}
+  {{- $liveText := dig "data" "desired.json" "" $state -}}
+
+  {{- if $liveText -}}
+    {{- $live := fromJson $liveText -}}
+    {{- range $section, $entries := pick (fromJson .facts.state.desired) "queues" "exchanges" -}}
+      {{- $before := dict -}}
+      {{- range get $live $section -}}
+        {{- $_ := set $before .name . -}}
+      {{- end -}}
+
+      {{- range $entries -}}
+        {{- $plain := eq $section "queues" | ternary (dict "type" "quorum" "vhost" .vhost) . -}}
+        {{- $old := get $before .name | default $plain -}}
+        {{- $hasSameType := deepEqual (pick . "vhost" "type") (pick $old "vhost" "type") -}}
+        {{- $hasSameArguments := deepEqual (.arguments | default dict) ($old.arguments | default dict) -}}
+        {{- if not (and $hasSameType $hasSameArguments) -}}
+          true
+        {{- end -}}
+      {{- end -}}
+    {{- end -}}
+  {{- else if not .facts.liveStatefulSet -}}
+    {{- /* Without a view of the cluster, as under Argo CD, any upgrade may change a queue. */ -}}
     true
   {{- end -}}
 {{- end -}}
@@ -149,9 +205,15 @@ FILES_CHECKSUM: {{ quote .facts.state.filesChecksum }}
 
 {{/* The sources of the guard's projected volume `secrets`. Usage: root */}}
 {{- define "rabbitmq-workers.guard.sources" -}}
-{{- if .facts.isShared }}
 - configMap:
     name: {{ .facts.fullname }}-guard-state
+- configMap:
+    name: {{ .facts.fullname }}-reconciler-state
+    optional: true
+    items:
+      - key: desired.json
+        path: previous.json
+{{- if .facts.isShared }}
 {{- include "rabbitmq-workers.reconciler.externalSources" . }}
 {{- else }}
 {{- include "rabbitmq-workers.reconciler.cookieSource" . }}

@@ -24,8 +24,6 @@ metadata:
 data:
   {{- include "rabbitmq-workers.reconciler.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
 {{- end }}
-
-{{- if .facts.isShared }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -33,7 +31,11 @@ metadata:
   {{- $name := printf "%s-guard-state" .facts.fullname }}
   {{- $metadata := dict "root" . "component" "guard" "name" $name "annotations" $annotations }}
   {{- include "rabbitmq-workers.metadata" $metadata | nindent 2 }}
+{{- if .facts.isShared }}
 {{ include "rabbitmq-workers.state.data" . }}
+{{- else }}
+data:
+  desired.json: {{ include "rabbitmq-workers.guard.fixedSettings" .facts.state.desired | toYaml | indent 2 | trim }}
 {{- end }}
 
 {{- range include "rabbitmq-workers.guard.jobs" . | fromYamlArray }}

@@ -79,8 +79,8 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
         code, secrets, *_ = pod["volumes"]
         assert pod["serviceAccountName"] == "default"
         assert {source["configMap"]["name"] for source in code["projected"]["sources"]} <= hooks
-        sources = secrets["projected"]["sources"]
-        assert all(each["optional"] for source in sources for each in source.values())
+        sources = [each for source in secrets["projected"]["sources"] for each in source.values()]
+        assert all(each.get("optional") or each["name"] in hooks for each in sources)
 
 
 def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
@@ -120,8 +120,9 @@ def test_revision_records_the_address_and_version_for_the_next_guard(render: Ren
     release = render(TLS)
     record = release.get("ConfigMap", "broker").body["data"]
     (pod,) = guard(release)
-    (source,) = (it for it in pod["volumes"][1]["projected"]["sources"] if "configMap" in it)
-    assert {item["path"]: record[item["key"]] for item in source["configMap"]["items"]} == {
+    sources = (it.get("configMap", {}) for it in pod["volumes"][1]["projected"]["sources"])
+    (source,) = (it for it in sources if it.get("name", "").endswith("-broker"))
+    assert {item["path"]: record[item["key"]] for item in source["items"]} == {
         "management-url": variables(pod)["MANAGEMENT_URL"],
         "replicas": "1",
         "version": release.chart.metadata["appVersion"],

@@ -10,6 +10,7 @@ from contextlib import closing
 
 from admin.common.errors import AdminError, LoginError
 from admin.common.findings import show, show_findings
+from admin.common.fixed_settings import change_findings
 from admin.common.login import connect, login_finding
 from admin.common.management import wait_for_network
 from admin.common.settings import Settings
@@ -26,7 +27,8 @@ def admit(settings: Settings) -> bool:
         with closing(connect(settings, release)) as api:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))
-            findings = list(plan.conflicts.values())
+            changes = change_findings(api, settings, release.owner, release.vhost)
+            findings = list(plan.conflicts.values()) or list(changes)
     except LoginError as error:
         findings = [login_finding(error, is_external=True)]
     except AdminError as error:

@@ -27,6 +27,10 @@ APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "s
 """A policy's `apply-to` for each type of queue."""
 ACCESS_KINDS = ("user", "permission")
 IMPORT_ROLE = "broker.definitions"
+BROKER_OWNER = "chart"
+"""The owner name of the release that runs the broker. Other releases are NAMESPACE.FULLNAME."""
+DECLARED_BY = "x-declared-by"
+"""The argument that names the owner who created a queue; see topology/marks.py."""
 MATCH_SECONDS = 0.25
 """The CPU time allowed for one pattern match. RabbitMQ limits backtracking, but Python doesn't."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")

@@ -9,18 +9,20 @@ import argparse
 import signal
 import sys
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 
 from admin.brokers.cluster import Version
 from admin.brokers.pods import existing_hosts
 from admin.common.command_line import run_command
+from admin.common.definitions import BROKER_OWNER
 from admin.common.errors import ApiError, LoginError, UnreachableError, describe_error
-from admin.common.findings import CREDENTIALS, PENDING_ROLLBACK, show
+from admin.common.findings import CREDENTIALS, PENDING_ROLLBACK, show, show_findings
+from admin.common.fixed_settings import change_findings
 from admin.common.management import log_in, wait_for_network
 from admin.common.settings import Settings
 from admin.guard.shrink import check_size_is_kept, removes_brokers, shrink
-from admin.guard.upgrade import check_rollback, check_upgrade
+from admin.guard.upgrade import REFUSAL, check_rollback, check_upgrade
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -39,9 +41,26 @@ def _prepare_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
     settings = _find_brokers(settings)
     if arguments.version and not check_upgrade(settings, arguments.version):
         return False
+    if arguments.check_queues and not _check_queues(settings):
+        return False
     if arguments.replicas is None:
         return True
     return shrink(settings, arguments.replicas, arguments.first_leaving_host)
+
+
+def _check_queues(settings: Settings) -> bool:
+    """Refuse a change that can't apply. If no broker answers, the upgrade may be their repair."""
+    try:
+        with closing(log_in(settings, settings.logins())) as api:
+            findings = list(change_findings(api, settings, BROKER_OWNER))
+    except (UnreachableError, ApiError, LoginError) as error:
+        show(f"upgrade guard: the queues were not checked ({error})")
+        return True
+
+    if findings:
+        show(REFUSAL)
+        show_findings(findings)
+    return not findings
 
 
 def _explain_generated_credentials(paths: Sequence[str]) -> None:
@@ -117,6 +136,9 @@ def _build_parser() -> argparse.ArgumentParser:
         help="refuse, because the chart generates credentials until this value is set",
     )
     upgrade.add_argument("--keep-size", action="store_true", help="refuse if several brokers run")
+    upgrade.add_argument(
+        "--check-queues", action="store_true", help="refuse a new type or new arguments"
+    )
     _add_target(upgrade)
     upgrade.set_defaults(run=_prepare_upgrade)
 

@@ -12,7 +12,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from admin.common.definitions import Body, Key, applies, escape, key_of, of_kind, queue_type
+from admin.common.definitions import (
+    BROKER_OWNER,
+    Body,
+    Key,
+    applies,
+    escape,
+    key_of,
+    of_kind,
+    queue_type,
+)
 from admin.common.findings import CLASSIC_QUEUE, EDITED, FOREIGN, REFUSED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
@@ -63,7 +72,7 @@ class _OwnershipResolver:
         self._find_queues_that_others_need()
         self._report_foreign_bindings()
         self._check_exchanges()
-        if self._owner != marks.BROKER_OWNER:
+        if self._owner != BROKER_OWNER:
             self._check_priorities()
         return self._state
 

@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from admin.common.definitions import IMPORT_ROLE, Body, Key, index, key_of
+from admin.common.definitions import BROKER_OWNER, IMPORT_ROLE, Body, Key, index, key_of
 from admin.common.errors import InputError
 from admin.common.findings import REFUSED, WAITING, Finding
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
@@ -21,7 +21,7 @@ class Desired:
 
     objects: dict[Key, Body] = field(default_factory=dict)
     """The objects, with their owner's mark. Users, permissions and imports also have a `role`."""
-    owner: str = marks.BROKER_OWNER
+    owner: str = BROKER_OWNER
     queue_groups: list[QueueGroup] = field(default_factory=list)
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""

@@ -8,7 +8,16 @@ import re
 from collections.abc import Container, Iterator
 from typing import Any
 
-from admin.common.definitions import EVERYTHING, IMPORT_ROLE, SECTIONS, Body, Key, index, key_of
+from admin.common.definitions import (
+    BROKER_OWNER,
+    EVERYTHING,
+    IMPORT_ROLE,
+    SECTIONS,
+    Body,
+    Key,
+    index,
+    key_of,
+)
 from admin.common.settings import RECONCILER_USER
 from admin.topology import marks
 from admin.topology.actual import is_private
@@ -57,9 +66,9 @@ def _remove_marks(document: dict[str, Any]) -> set[Key]:
 
     Returns the keys of the objects that had a mark.
     """
-    own_exchange = marks.exchange_name(marks.BROKER_OWNER)
+    own_exchange = marks.exchange_name(BROKER_OWNER)
     for policy in document.get("policies", []):
-        if policy["name"].startswith(f"{marks.BROKER_OWNER}:"):
+        if policy["name"].startswith(f"{BROKER_OWNER}:"):
             policy["name"] = name_without_limits(policy["name"])
 
     exported = set()
@@ -71,7 +80,7 @@ def _remove_marks(document: dict[str, Any]) -> set[Key]:
             if is_own or (kind in ("user", "permission") and key.name == RECONCILER_USER):
                 continue
 
-            kept.append(marks.unmark(kind, entry, marks.BROKER_OWNER))
+            kept.append(marks.unmark(kind, entry, BROKER_OWNER))
             if kept[-1] != entry:
                 exported.add(key_of(kind, kept[-1]))
         document[section] = kept
@@ -105,7 +114,7 @@ def find_replacements(body: Body, is_new: bool) -> dict[Key, Body]:
 
 def _marked_key(kind: str, entry: Body) -> Key:
     if kind in ("binding", "policy"):
-        entry = marks.mark(kind, entry, marks.BROKER_OWNER)
+        entry = marks.mark(kind, entry, BROKER_OWNER)
     return key_of(kind, entry)
 
 

@@ -16,15 +16,22 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 
-from admin.common.definitions import APPLY_TO, Body, Definitions, Key, escape, key_of, of_kind
+from admin.common.definitions import (
+    APPLY_TO,
+    BROKER_OWNER,
+    DECLARED_BY,
+    Body,
+    Definitions,
+    Key,
+    escape,
+    key_of,
+    of_kind,
+)
 from admin.topology.objects import delay_target
 
-BROKER_OWNER = "chart"
-"""The owner name of the release that runs the broker. Other releases are NAMESPACE.FULLNAME."""
 OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
 PREFIX = "owner:"
 OWNER = "x-owner"
-DECLARED_BY = "x-declared-by"
 HOLDER, SUCCESSOR = "claim", "next"
 """The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 

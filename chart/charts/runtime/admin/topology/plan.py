@@ -8,7 +8,16 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from admin.common.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
+from admin.common.definitions import (
+    BROKER_OWNER,
+    DECLARED_BY,
+    EVERYTHING,
+    Body,
+    Definitions,
+    Key,
+    of_kind,
+    queue_type,
+)
 from admin.common.findings import Finding
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
@@ -177,7 +186,7 @@ def _has_password(user: Body, password: str) -> bool:
 
 def _reconciler_permissions(keys: Iterable[Key], owner: str) -> dict[Key, Body]:
     """Give the reconciler full permissions in each virtual host, even one that left the values."""
-    if owner != marks.BROKER_OWNER:
+    if owner != BROKER_OWNER:
         return {}
 
     vhosts = sorted(key.name for key in keys if key.kind == "vhost")
@@ -262,7 +271,7 @@ def _differences(desired: Definitions, actual: Definitions, owner: str) -> Itera
 
 
 def _fixed_settings(key: Key, body: Body) -> dict[str, object]:
-    ignored = ("x-queue-type", marks.DECLARED_BY)
+    ignored = ("x-queue-type", DECLARED_BY)
     arguments = {name: value for name, value in body["arguments"].items() if name not in ignored}
     return {
         **arguments,
