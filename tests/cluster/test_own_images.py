@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager
 
 import pika
 import pytest
@@ -16,15 +14,15 @@ from tests.cluster.support.own_images import (
     FULLNAME,
     PAGE,
     WITH_GO_PRODUCER,
+    administrator_login,
     load_go_producer,
     load_images,
+    port_forward,
     queue_types,
 )
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.commands import shell_lines
 from tests.support.guide import section
-from tests.support.tools import KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go", "packages")]
 
@@ -72,20 +70,6 @@ def consumer_url(user: Reader) -> str:
     return user.run(f"kubectl get secret {FULLNAME}-consumer --output '{template}'")
 
 
-@contextmanager
-def port_forward(user: Reader) -> Iterator[None]:
-    """Run the page's `kubectl port-forward`, as in a second terminal."""
-    (line,) = (line for line in shell_lines(PAGE) if "port-forward" in line)
-    command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *line.split()[1:]]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            assert process.stdout
-            assert "Forwarding from" in process.stdout.readline()
-            yield
-        finally:
-            process.kill()
-
-
 def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None:
     wait_for_messages_in_three_consumers(user)
 
@@ -95,11 +79,8 @@ def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None
 
 
 def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
-    exports = [line for line in shell_lines(PAGE) if line.startswith("export MQ_")]
-    url, password = user.run("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
-
     with port_forward(user):
-        user.run_page(section(PAGE, "Dead letters"), MQ_URL=url, MQ_PASSWORD=password)
+        user.run_page(section(PAGE, "Dead letters"), 0, **administrator_login(user))
 
     wait_for(lambda: user.run(f"kubectl logs --tail=-1 {CONSUMERS}").count("invalid JSON") == 2)
     wait_for(lambda: "own-images.md#dead-letters" in user.run(DOCTOR))

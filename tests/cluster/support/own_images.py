@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import shutil
+import subprocess
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from chartproof.shell import run
@@ -16,6 +19,7 @@ from tests.support import go_programs
 from tests.support.commands import inline_code, shell_lines
 from tests.support.guide import read_page, section
 from tests.support.make import make
+from tests.support.tools import KUBECTL
 
 PAGE = read_page("getting-started/own-images.md")
 FULLNAME = "own-rabbitmq-workers"
@@ -70,3 +74,24 @@ def queue_types(user: Reader) -> dict[str, str]:
     """Return the type of each queue on the guide's broker, by name."""
     listed = user.run(f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s list_queues name type")
     return dict(line.split("\t") for line in listed.splitlines() if "\t" in line)
+
+
+@contextmanager
+def port_forward(user: Reader) -> Iterator[None]:
+    """Run the page's `kubectl port-forward`, as in a second terminal."""
+    (line,) = (line for line in shell_lines(PAGE) if "port-forward" in line)
+    command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *line.split()[1:]]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            assert "Forwarding from" in process.stdout.readline()
+            yield
+        finally:
+            process.kill()
+
+
+def administrator_login(user: Reader) -> dict[str, str]:
+    """Return the variables with which the page connects `workers` to the forwarded port."""
+    exports = [line for line in shell_lines(PAGE) if line.startswith("export MQ_")]
+    url, password = user.run("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
+    return {"MQ_URL": url, "MQ_PASSWORD": password}

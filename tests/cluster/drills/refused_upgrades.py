@@ -1,0 +1,164 @@
+"""`make drills`: a forgotten values file and a changed queue argument, each with a backlog."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.programs import Program
+from devcluster.release.helm import Target
+from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
+from tests.support.commands import inline_code
+from tests.support.guide import read_page, section
+from tests.support.tools import HELM3, HELM4
+
+pytestmark = pytest.mark.needs("cluster", "helm3", "helm4")
+
+APP = """
+from rabbitmq_workers import App
+
+app = App()
+
+
+@app.consumer("hello", exchange="events", routing_key="order.*", single_active_consumer={single})
+def book(order: int) -> None:
+    print(f"booked order {{order}}.", flush=True)
+"""
+STEPS = section(read_page("guides/chart/clients.md"), "If the queue already exists")
+CONSUMERS = "--selector app.kubernetes.io/component=consumer"
+STOPPED = "--set consumer.replicas=0"
+RUNNING = "--set consumer.replicas=2"
+PARKED = r"--set-json 'queues.hello\.parked={}'"
+BATCH = 10
+
+
+class Shop:
+    """A team that deploys an app with `workers values`, and counts the orders that it has sent."""
+
+    def __init__(self, user: Reader) -> None:
+        self.user = user
+        self.sent = 0
+        image = worker_image_values(user.target.cluster)
+        self.upgrade = f"helm upgrade --install own ./chart -f {image} -f - --wait --timeout 10m"
+
+    def deploy(self, options: str, *, single: bool = False, code: int = 0) -> str:
+        (self.user.folder / "app").mkdir(exist_ok=True)
+        (self.user.folder / "app/shop.py").write_text(APP.format(single=single))
+        values = "(cd app && workers values shop:app)"
+        return self.user.run(f"{values} | {self.upgrade} {options}", code)
+
+    def run_connected(self, command: str) -> None:
+        with port_forward(self.user):
+            page = f"```console\n$ {command}\n```\n"
+            self.user.run_page(page, 0, **administrator_login(self.user))
+
+    def send_orders(self) -> None:
+        numbers = " ".join(str(self.sent + number) for number in range(BATCH))
+        publish = "workers publish --exchange events order.placed $n || exit 1"
+        self.run_connected(f"for n in {numbers}; do {publish}; done")
+        self.sent += BATCH
+
+    def list_queues(self, column: str) -> dict[str, str]:
+        listed = f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s list_queues name {column}"
+        return dict(line.split("\t") for line in self.user.run(listed).splitlines() if "\t" in line)
+
+    def wait_for_backlog(self, queue: str, count: int) -> None:
+        wait_for(lambda: self.list_queues("messages").get(queue) == str(count))
+
+    def generations(self) -> str:
+        """Return a text that changes whenever a Deployment does."""
+        columns = "custom-columns=NAME:.metadata.name,GENERATION:.metadata.generation"
+        return self.user.run(f"kubectl get deployments --output {columns}")
+
+    def booked(self) -> list[tuple[str, str]]:
+        """Return the pod and the number of each order in the consumers' logs."""
+        log = self.user.run(f"kubectl logs --prefix --tail=-1 {CONSUMERS}")
+        return re.findall(r"(?m)^(\S+) .*booked order (\d+)\.", log)
+
+
+@pytest.fixture(params=[HELM3, HELM4], ids=["helm3", "helm4"])
+def shop(cluster: NodeCluster, tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Shop]:
+    helm: Program = request.param
+    namespace = f"refused-{3 if helm == HELM3 else 4}"
+    user = reader(cluster, namespace, tmp_path)
+    yield Shop(replace(user, helm=helm, target=Target(cluster, namespace, "own")))
+    delete_namespace(user.target)
+
+
+def test_refused_upgrades_and_their_ways_back_lose_no_message(shop: Shop) -> None:
+    shop.deploy(STOPPED)
+    shop.send_orders()
+
+    forget_the_values_and_roll_back(shop)
+    change_an_argument_and_roll_back(shop)
+    replace_the_queue(shop)
+
+    wait_for(lambda: {int(number) for _, number in shop.booked()} == set(range(shop.sent)))
+    assert len({pod for pod, _ in shop.booked()}) == 1
+    print(f"{shop.sent} orders confirmed, and all booked by one of two pods")
+
+    # The first revision's values lack the argument that the queue has now.
+    shop.user.run("helm rollback own 1 --wait")
+    shop.deploy(STOPPED)
+    shop.send_orders()
+    shop.wait_for_backlog("hello", BATCH)
+
+
+def forget_the_values_and_roll_back(shop: Shop) -> None:
+    before = shop.generations()
+
+    refusal = shop.user.run(f"workers values --mistyped | {shop.upgrade}", code=1)
+
+    print(refusal)
+    assert "consumer runs shop:app" in refusal
+    assert shop.generations() == before
+    shop.send_orders()
+    shop.wait_for_backlog("hello", shop.sent)
+
+    on_purpose = " ".join(re.findall(r"on purpose, add `(.+?)`", refusal))
+    shop.user.run(f"true | {shop.upgrade} {on_purpose}")
+    shop.user.run("helm rollback own 1 --wait")
+    shop.send_orders()
+    shop.wait_for_backlog("hello", shop.sent)
+
+
+def change_an_argument_and_roll_back(shop: Shop) -> None:
+    before = shop.generations()
+
+    for _ in range(2):  # The failed revision must not count as the last one.
+        refusal = shop.deploy(RUNNING, single=True, code=1)
+        assert "its x-single-active-consumer is unset" in refusal
+        assert "clients.md#if-the-queue-already-exists" in refusal
+
+    print(refusal)
+    assert shop.generations() == before
+    shop.user.run("helm rollback own 1 --wait")
+    shop.wait_for_backlog("hello", shop.sent)
+
+
+def replace_the_queue(shop: Shop) -> None:
+    """Follow the steps in clients.md."""
+    commands = [code for code in inline_code(STEPS) if code.startswith(("kubectl", "workers dead"))]
+    park, pause, delete, resume, bring_back = commands
+
+    shop.deploy(f"{STOPPED} {PARKED}")
+    shop.run_connected(park)
+    shop.wait_for_backlog("hello", 0)
+
+    shop.user.run(pause)
+    shop.user.run(delete)
+    shop.deploy(f"{STOPPED} {PARKED}", single=True)
+    shop.user.run(resume)
+    wait_for(lambda: "x-single-active-consumer" in shop.list_queues("arguments").get("hello", ""))
+
+    shop.deploy(f"{RUNNING} {PARKED}", single=True)
+    shop.run_connected(bring_back)
+    shop.deploy(RUNNING, single=True)
+    shop.send_orders()
