@@ -64,6 +64,21 @@ Usage: root
   {{- toJson $found -}}
 {{- end -}}
 
+{{/*
+Prints "true" if a ready pod of a worker's Deployment has an environment variable.
+Usage: dict "worker" SCOPE "variable" {name, value}
+*/}}
+{{- define "rabbitmq-workers.lookup.hasReadyPodWith" -}}
+  {{- $selector := include "rabbitmq-workers.selectorLabels" .worker | fromYaml -}}
+  {{- range (lookup "apps/v1" "ReplicaSet" .worker.root.Release.Namespace "").items -}}
+    {{- $labels := .metadata.labels | default dict -}}
+    {{- $isOfWorker := deepEqual $labels (merge (dict) $selector $labels) -}}
+    {{- if and $isOfWorker (dig "status" "readyReplicas" 0 .) -}}
+      {{- if has $.variable ((first .spec.template.spec.containers).env | default list) }}true{{ end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
 {{/* Prints "true" while the Job of this release's guard runs. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.hasRunningGuard" -}}
   {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}

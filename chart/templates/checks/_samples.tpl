@@ -27,7 +27,9 @@ application's bindings and users.
           {{- $code = .value }}
         {{- end }}
       {{- end }}
-      {{- if ne $code $sample }}
+      {{- /* After a rollout that failed, the sample's old pods still run. Going back to it is a repair. */}}
+      {{- $setting := dict "worker" . "variable" (dict "name" $variable "value" $sample) }}
+      {{- if and (ne $code $sample) (not (include "rabbitmq-workers.lookup.hasReadyPodWith" $setting)) }}
         {{- $state = print "runs " $code }}
       {{- end }}
     {{- else if and $workloads (eq .path .role) (not .overrides.enabled) }}

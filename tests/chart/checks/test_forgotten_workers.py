@@ -110,5 +110,25 @@ def test_sample_whose_deployment_is_missing_is_created_again(render: Render) -> 
     assert render({}, options).manifests
 
 
+@pytest.mark.parametrize(
+    ("old", "ready", "passes"), [("", 1, True), ("", 0, False), (APP, 1, False)]
+)
+def test_failed_rollout_is_undone_without_asking_only_while_the_old_sample_still_runs(
+    render: Render, old: str, ready: int, passes: bool
+) -> None:
+    pod = render(values(old)).get("Deployment", "consumer").body["spec"]["template"]
+    replica_set = {
+        "apiVersion": "apps/v1",
+        "kind": "ReplicaSet",
+        "metadata": {"name": "old", "labels": pod["metadata"]["labels"]},
+        "spec": {"template": pod},
+        "status": {"readyReplicas": ready},
+    }
+    live = upgrade_of(render, "consumer.handler=shop:mistyped").objects
+    options = RenderOptions(is_upgrade=True, objects=(*live, json.dumps(replica_set)))
+
+    assert render({}, options).manifests if passes else refusals(render, {}, options)
+
+
 def test_workers_of_another_release_are_no_evidence(render: Render) -> None:
     assert render({}, upgrade_of(render, APP, release="other")).manifests
