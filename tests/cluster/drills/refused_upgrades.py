@@ -9,12 +9,22 @@ from pathlib import Path
 
 import pytest
 
+from chartproof import load_values
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
+from devcluster.progress import Progress
 from devcluster.release.helm import Target
+from devcluster.release.install import install
+from devcluster.release.watch import Watch
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import (
+    count_ready_pods,
+    delete_namespace,
+    wait_for,
+    worker_image_values,
+)
 from tests.support.commands import inline_code
 from tests.support.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
@@ -98,17 +108,32 @@ def test_refused_upgrades_and_their_ways_back_lose_no_message(shop: Shop) -> Non
 
     forget_the_values_and_roll_back(shop)
     change_an_argument_and_roll_back(shop)
+    with_old_queue = ReleaseClient(shop.user.target, shop.user.helm).revision()
     replace_the_queue(shop)
 
     wait_for(lambda: {int(number) for _, number in shop.booked()} == set(range(shop.sent)))
     assert len({pod for pod, _ in shop.booked()}) == 1
     print(f"{shop.sent} orders confirmed, and all booked by one of two pods")
 
-    # The first revision's values lack the argument that the queue has now.
-    shop.user.run("helm rollback own 1 --wait")
+    # That revision's values lack the argument that the queue has now.
+    shop.user.run(f"helm rollback own {with_old_queue} --wait")
     shop.deploy(STOPPED)
     shop.send_orders()
     shop.wait_for_backlog("hello", BATCH)
+
+
+def test_make_up_goes_back_to_the_samples(
+    cluster: NodeCluster, request: pytest.FixtureRequest
+) -> None:
+    target = Target(cluster, "back-to-samples", "demo")
+    request.addfinalizer(lambda: delete_namespace(target))
+    image = [worker_image_values(cluster)]
+    others = "producer.enabled=false,consumer.handler=shop:app,consumer.replicas=0"
+    install(target, load_values(image, [others]), Progress())
+
+    install(target, load_values(image), Progress())
+
+    assert count_ready_pods(Watch(target)).keys() >= {"producer", "consumer"}
 
 
 def forget_the_values_and_roll_back(shop: Shop) -> None:
@@ -139,6 +164,10 @@ def change_an_argument_and_roll_back(shop: Shop) -> None:
 
     print(refusal)
     assert shop.generations() == before
+
+    # As the runbook says, Helm 3 needs a second rollback if the refused upgrade had other code.
+    if shop.user.helm == HELM3:
+        assert "no ConfigMap with the name" in shop.user.run("helm rollback own 1 --wait", code=1)
     shop.user.run("helm rollback own 1 --wait")
     shop.wait_for_backlog("hello", shop.sent)
 
