@@ -118,7 +118,8 @@ don't do what they seem to.
 {{- define "rabbitmq-workers.warnings.queues" -}}
   {{- range $worker := .facts.workers -}}
     {{- range $queue := eq .role "consumer" | ternary .queues list -}}
-      {{- if eq (dig $queue "type" "" $.facts.queues) "classic" }}
+      {{- $needsClassic := gt (dig $queue "arguments" "x-max-priority" 0 $.facts.queues | int) 31 }}
+      {{- if and (eq (dig $queue "type" "" $.facts.queues) "classic") (not $needsClassic) }}
         {{- $setting := include "rabbitmq-workers.queue.path" (dict "root" $ "name" $queue "key" "type") }}
         WARNING: {{ $worker.path }} consumes from {{ $queue }}, and {{ $setting }} is classic: a
           message that crashes the worker is redelivered forever. Use quorum.

@@ -412,3 +412,11 @@ def test_user_with_some_access_gets_no_warning_and_the_notes_name_its_secret(
     assert warnings(release) == []
     assert f" {secret.name} " in release.notes
     assert f"amqp://{secret.body['stringData']['host']}:5672" in release.notes
+
+
+@pytest.mark.parametrize(("highest", "count"), [(31, 1), (100, 0)])
+def test_classic_queue_is_told_to_use_quorum_unless_it_needs_more_priorities(
+    render_with: Render, highest: int, count: int
+) -> None:
+    classic = f"queues.test.type=classic,queues.test.arguments.x-max-priority={highest}"
+    assert len(warnings(render_with(*SAFE, classic))) == count
