@@ -30,10 +30,6 @@ spec:
       appProtocol: http
       port: 15672
       targetPort: management
-    - name: metrics
-      appProtocol: http
-      port: 15692
-      targetPort: metrics
     - name: mqtt
       port: 1883
       targetPort: mqtt

@@ -26,6 +26,10 @@ spec:
       path: /metrics
       port: metrics
       relabelings:
+        - replacement: orders-broker
+          targetLabel: service
+        - replacement: orders-broker
+          targetLabel: job
         - sourceLabels:
             - __meta_kubernetes_pod_node_name
           targetLabel: node
@@ -50,6 +54,10 @@ spec:
       path: /metrics/detailed
       port: metrics
       relabelings:
+        - replacement: orders-broker
+          targetLabel: service
+        - replacement: orders-broker
+          targetLabel: job
         - replacement: detailed
           targetLabel: endpoint
         - sourceLabels:

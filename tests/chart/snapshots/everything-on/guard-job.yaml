@@ -47,6 +47,7 @@ spec:
             - admin.guard
             - upgrade
             - --version=4.3.6
+            - --check-queues
             - --replicas=5
             - --first-leaving-host=orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
           env:
@@ -162,6 +163,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: orders-guard-state
+              - configMap:
+                  name: orders-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: orders-broker
                   items:

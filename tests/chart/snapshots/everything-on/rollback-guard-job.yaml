@@ -162,6 +162,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: orders-guard-state
+              - configMap:
+                  name: orders-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: orders-broker
                   items:

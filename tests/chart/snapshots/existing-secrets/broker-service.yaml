@@ -22,10 +22,6 @@ spec:
       appProtocol: http
       port: 15672
       targetPort: management
-    - name: metrics
-      appProtocol: http
-      port: 15692
-      targetPort: metrics
     - name: amqps
       appProtocol: amqps
       port: 5671
@@ -34,10 +30,6 @@ spec:
       appProtocol: https
       port: 15671
       targetPort: management-tls
-    - name: metrics-tls
-      appProtocol: https
-      port: 15691
-      targetPort: metrics-tls
   selector:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: release-name

@@ -61,6 +61,6 @@ data:
       "version": "4.3.8",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "broker.service.type is LoadBalancer with broker.tls.plainListeners: it exposes amqp, management, metrics unencrypted. List only TLS ports, such as amqps, in broker.service.ports."
+        "broker.service.type is LoadBalancer with broker.tls.plainListeners: it exposes amqp, management unencrypted. List only TLS ports, such as amqps, in broker.service.ports."
       ]
     }

@@ -143,6 +143,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: release-name-rabbitmq-workers-broker
                   items:

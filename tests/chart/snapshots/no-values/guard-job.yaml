@@ -44,6 +44,7 @@ spec:
             - upgrade
             - --generated=broker.auth.existingSecret
             - --version=4.3.8
+            - --check-queues
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
@@ -93,6 +94,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: release-name-rabbitmq-workers-broker
                   items:

@@ -43,6 +43,7 @@ spec:
             - admin.guard
             - upgrade
             - --version=4.3.8
+            - --check-queues
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
@@ -92,6 +93,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: broker-credentials
                   items:

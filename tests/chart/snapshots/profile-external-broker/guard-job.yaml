@@ -93,6 +93,12 @@ spec:
             sources:
               - configMap:
                   name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: rabbitmq-management
                   items:

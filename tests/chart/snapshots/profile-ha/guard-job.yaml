@@ -44,6 +44,7 @@ spec:
             - upgrade
             - --generated=broker.tls.source
             - --version=4.3.8
+            - --check-queues
             - --replicas=3
             - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -144,6 +145,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: broker-credentials
                   items:

@@ -43,6 +43,7 @@ spec:
             - admin.guard
             - upgrade
             - --version=4.3.8
+            - --check-queues
             - --replicas=3
             - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -143,6 +144,14 @@ spec:
         - name: secrets
           projected:
             sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-state
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-state
+                  items:
+                    - key: desired.json
+                      path: previous.json
+                  optional: true
               - secret:
                   name: release-name-rabbitmq-workers-broker
                   items:

@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: orders-guard-state
+  annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
+    example.com/owner: orders
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '-1'
+  labels:
+    app.kubernetes.io/component: guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+  namespace: default
+data:
+  desired.json: |-
+    {
+      "exchanges": [
+      ],
+      "queues": [
+        {"name":"orders.new","type":"quorum","vhost":"/"},
+        {"name":"orders.new.helm-test","type":"quorum","vhost":"/"},
+        {"name":"orders.urgent","type":"quorum","vhost":"/"}
+      ]
+    }

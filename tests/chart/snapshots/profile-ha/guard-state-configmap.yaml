@@ -1,0 +1,27 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-guard-state
+  annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '-1'
+  labels:
+    app.kubernetes.io/component: guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+data:
+  desired.json: |-
+    {
+      "exchanges": [
+      ],
+      "queues": [
+        {"name":"test","type":"quorum","vhost":"/"}
+      ]
+    }
