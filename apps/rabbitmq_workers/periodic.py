@@ -221,9 +221,6 @@ def _parse_number(text: str) -> int:
 
 
 def _load_zone(name: object) -> tzinfo:
-    if name in (DEFAULT_TIME_ZONE, "UTC"):
-        return UTC  # An image may lack the time zone database.
-
     # The database's folder also has files such as `localtime`, which a cluster may lack.
     if isinstance(name, str) and name[:1].isupper():
         try:
@@ -231,7 +228,4 @@ def _load_zone(name: object) -> tzinfo:
         except (KeyError, ValueError, OSError):
             pass
 
-    raise ConfigError(
-        f"The time zone {name!r} is unknown. Use a name such as Europe/Berlin. If the name is"
-        " correct, install the Python package tzdata."
-    )
+    raise ConfigError(f"The time zone {name!r} is unknown. Use a name such as Europe/Berlin.")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import zoneinfo
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -12,6 +14,7 @@ from chartproof.kubernetes.cron import schedule_problem
 from rabbitmq_workers import ConfigError, Message
 from rabbitmq_workers.cli.periodic import read_scheduled_time
 from rabbitmq_workers.periodic import Schedule, is_stale
+from scripts import vendor
 from tests.support.cron import ACCEPTED, REFUSED, USELESS
 
 NOW = datetime(2026, 12, 29, 3, 0, 20, tzinfo=UTC)
@@ -47,6 +50,21 @@ def test_any_field_is_judged_as_chartproof_judges_a_cron_job(position: int, fiel
 @pytest.mark.parametrize("zone", ["", "Local", "localtime", "Europe", "CEST", "../x", "A\0", None])
 def test_unknown_time_zone_is_refused(zone: str) -> None:
     assert not is_accepted("@daily", zone)
+
+
+@pytest.fixture
+def _system_without_time_zones() -> Iterator[None]:
+    zoneinfo.reset_tzpath([])
+    zoneinfo.ZoneInfo.clear_cache()
+    yield
+    zoneinfo.reset_tzpath()
+
+
+@pytest.mark.usefixtures("_system_without_time_zones")
+@pytest.mark.parametrize("zone", ["US/Eastern", "Asia/Calcutta", "Europe/Berlin", "Etc/UTC"])
+def test_time_zone_is_known_even_if_the_image_lacks_it(zone: str) -> None:
+    assert is_accepted("@daily", zone)
+    assert any(line.startswith("tzdata") for line in vendor.dependencies())
 
 
 @pytest.mark.parametrize(
