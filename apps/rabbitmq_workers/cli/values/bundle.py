@@ -11,9 +11,10 @@ import shutil
 import stat
 import subprocess
 import tempfile
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from importlib.util import decode_source
 from pathlib import Path, PurePosixPath
 
 from rabbitmq_workers.cli.values.requirements import (
@@ -41,6 +42,8 @@ PRIVATE_KEY = re.compile(
 )
 """Matches a private key in a PEM file, a service account's JSON, or a kubeconfig."""
 TEST_FILE = re.compile(r"(^|/)(tests/.*|tests|test_\w*|conftest)\.py$")
+CODING = re.compile(r"\A((?:[ \t\f]*(?:#.*)?\n)??[ \t\f]*#.*?coding[:=][ \t]*)[-\w.]+")
+"""Matches up to the end of the line that declares a module's encoding (PEP 263)."""
 IGNORED = "git ignores it"
 
 
@@ -97,8 +100,8 @@ def collect(
 
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `output` never
-    ships. Raises ConfigError if git fails, if something that was asked for can't ship, if a
-    dependency list has credentials, or if the files don't fit into their ConfigMap.
+    ships. Raises ConfigError if git fails, if something that was asked for or imported can't ship,
+    if the pods would refuse the requirements, or if the files don't fit into their ConfigMap.
     """
     folder = folder.resolve()
     bundle = Bundle()
@@ -124,13 +127,16 @@ def collect(
         bundle.left_out[path] = IGNORED if is_ignored else ""
 
     for path in sorted(selected):
+        decode = _decode_module if path.endswith(".py") else bytes.decode
         try:
-            bundle.files[path] = lists.get(path) or _read(folder, path, selected, output)
+            text = lists[path] if path in lists else _read(folder, path, selected, decode, output)
+            bundle.files[path] = text
         except _CannotShipError as error:
             bundle.left_out[path] = str(error)
             if path.endswith(".py"):
                 bundle.warnings.append(f"The pods can't import {path}, because {error}.")
 
+    _check_imported(folder, imported, visible - bundle.files.keys(), bundle)
     for pattern, paths in matches.items():
         _check_included(pattern, paths, bundle)
     for path, text in bundle.files.items():
@@ -195,6 +201,26 @@ def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
         )
 
 
+def _check_imported(
+    folder: Path, imported: Collection[Path], left_out: set[str], bundle: Bundle
+) -> None:
+    """Raise ConfigError if the pods would lack a module or package that the app has imported."""
+    used = {place for file in imported for place in (file, *file.parents)}
+    for path in sorted(path for path in left_out if folder / path in used):
+        reason = bundle.left_out[path] or "it is a link to a folder, or a compiled module"
+        if reason != IGNORED:
+            raise ConfigError(
+                f"The app imports {path}, but the pods can't have it, because {reason}. Change"
+                " that, or build a custom image and pass --no-code."
+            )
+
+        # The app may import such a file only if it exists, as Django projects do local settings.
+        bundle.warnings.append(
+            f"The app imports {path}, which git ignores. If the pods need that file, pass"
+            f" --include {path}."
+        )
+
+
 def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
     """Read requirements.txt and the files that it refers to. Raises ConfigError."""
     texts: dict[str, str] = {}
@@ -209,7 +235,7 @@ def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
             )
 
         try:
-            texts[path] = _read(folder, path, allowed)
+            texts[path] = _read(folder, path, allowed, _decode_requirements)
         except _CannotShipError as error:
             raise ConfigError(
                 f"{path} can't be included, because {error}. Replace it with a UTF-8 text file"
@@ -274,7 +300,11 @@ def _git(folder: Path, *arguments: str) -> str:
 
 
 def _read(
-    folder: Path, path: str, link_targets: set[str], output: os.stat_result | None = None
+    folder: Path,
+    path: str,
+    link_targets: set[str],
+    decode: Callable[[bytes], str],
+    output: os.stat_result | None = None,
 ) -> str:
     """Return a file's text. Raises _CannotShipError."""
     if "\\" in path or not path.isprintable():
@@ -288,7 +318,7 @@ def _read(
 
     try:
         status = file.stat()
-        text = _read_text(file, status)
+        text = _read_text(file, status, decode)
     except OSError as error:
         raise _CannotShipError(error.strerror) from None
 
@@ -299,19 +329,30 @@ def _read(
     return text
 
 
-def _read_text(file: Path, status: os.stat_result) -> str:
+def _read_text(file: Path, status: os.stat_result, decode: Callable[[bytes], str]) -> str:
     if not stat.S_ISREG(status.st_mode):
         raise _CannotShipError("it is not a regular file")
     if status.st_size > 1024 * KIB:
         raise _CannotShipError("it is larger than the 1 MiB that a ConfigMap holds")
 
-    content = file.read_bytes()
-    if b"\0" in content:
-        raise _CannotShipError("it is binary")
     try:
-        return content.decode()
-    except UnicodeDecodeError:
+        text = decode(file.read_bytes())
+    except (ValueError, SyntaxError, LookupError):  # The last two are for a module's encoding.
         raise _CannotShipError("it is not UTF-8 text") from None
+
+    if "\0" in text:
+        raise _CannotShipError("it is binary")
+    return text
+
+
+def _decode_module(content: bytes) -> str:
+    """Decode a module as Python does. It declares UTF-8 afterwards, which a ConfigMap holds."""
+    return CODING.sub(r"\1utf-8", decode_source(content))
+
+
+def _decode_requirements(content: bytes) -> str:
+    """Decode by the byte order mark, as pip does. PowerShell writes UTF-16."""
+    return content.decode(json.detect_encoding(content))
 
 
 def _check_size(files: dict[str, str]) -> None:

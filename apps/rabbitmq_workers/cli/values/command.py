@@ -188,8 +188,9 @@ class Imports:
         ]
 
     def files(self) -> set[Path]:
-        """Return the files of the modules that the app has imported."""
-        return {_file(name).resolve() for name in sys.modules.keys() - self._earlier_modules}
+        """Return the files of the app's modules, both as imported and with links followed."""
+        files = {_file(name) for name in sys.modules.keys() - self._earlier_modules}
+        return {file.absolute() for file in files} | {file.resolve() for file in files}
 
     def libraries(self) -> list[str]:
         """Return the installed packages that the app has imported, and a pod doesn't have."""

@@ -42,6 +42,16 @@ LOCAL_PATH = re.compile(
     re.VERBOSE | re.IGNORECASE,
 )
 URL = re.compile(r"\s*(?:(?:-e|--editable)[\s=]*|\w[^#;]*?@\s*)?([\w+]+)://([^\s#?;]*)")
+REFUSED_BY_PODS = {
+    r"(-.*\s)?(-i|--i|--py)": "names an index. Remove it, and set workerDefaults.packageIndex.url.",
+    r"(-.*\s)?(--no-b|--o.*:none:)": "builds packages, which the pods can't do. Remove the option.",
+    r"(-.*\s)?(-[rc]|--(requirem|cons)\w*)[\s=]*\w+://": (
+        "includes a list from a URL, which the pods don't read. Save that list in your project."
+    ),
+    r"rabbitmq[-_.]+workers\b[^;]*@": "names a URL for a package that the pods have. Remove it.",
+    r"workers(?![\w.-])": "names somebody else's package. Ours is rabbitmq-workers.",
+}
+"""The lines that the chart's installer/install.py refuses. A test compares the two."""
 HARMLESS = re.compile(
     r"""
     (?<=ssh://)[\w.-]+@                     # an SSH user, such as git
@@ -89,8 +99,14 @@ def check_requirements(path: str, text: str) -> list[str]:
 
 
 def check_line(place: str, line: str) -> list[str]:
-    """Return warnings about a requirement. Raises ConfigError for credentials or a local path."""
+    """Return warnings about a requirement. Raises ConfigError if the pods can't install it."""
     _refuse_credentials_in_line(place, line)
+
+    bare = re.sub(r"""(^|\s)#.*|["'\\]""", "", line).strip()
+    for pattern, problem in REFUSED_BY_PODS.items():
+        if re.match(pattern, bare, re.IGNORECASE):
+            raise ConfigError(f"{place} {problem}")
+
     if LOCAL_PATH.match(line):
         raise ConfigError(
             f"{place} names a local path, which the pods can't install. If the path is this"
@@ -128,7 +144,7 @@ def _logical_lines(text: str) -> dict[int, str]:
     """Return the lines by number. A backslash joins two, as in pip."""
     lines: dict[int, str] = {}
     start = 1
-    for number, line in enumerate(text.removeprefix("\ufeff").splitlines(), 1):
+    for number, line in enumerate(text.splitlines(), 1):
         lines[start] = lines.get(start, "") + line.removesuffix("\\")
         if not line.endswith("\\") or line.lstrip().startswith("#"):
             start = number + 1

@@ -35,6 +35,7 @@ REFUSED_LINES = {
     r"(-.*\s)?(-i|--i|--py)": "remove this index, and set workerDefaults.packageIndex.url",
     r"(-.*\s)?(--no-b|--o.*:none:)": "pods build nothing from an index: remove this option",
     r"rabbitmq[-_.]+workers\b[^;]*@": f"remove this line, because the pod already has {NAME}",
+    r"workers(?![\w.-])": f"remove `workers`, which is somebody else's package; ours is {NAME}",
 }
 REFERENCE = re.compile(r"(?:-.*\s)?(?:-[rc]|--(?:requirem|cons)\w*)[\s=]*(.+?)(?:\s+-.*)?")
 # The worker image's `python3` is a virtual environment without pip.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import json
 import os
 import random
@@ -319,3 +320,102 @@ def test_values_ship_exactly_the_requirements_files_that_the_installer_follows(
         pytest.raises(install.InstallError, match="add the file") if is_followed else nullcontext()
     ):
         install.check_requirements(folder / "requirements.txt")
+
+
+@pytest.mark.parametrize(
+    ("line", "is_refused"),
+    [
+        ("-i https://packages.example.com/simple", True),
+        ("--index-url=https://packages.example.com/simple", True),
+        ("--pre -ihttps://packages.example.com/simple", True),
+        ("--pre \\\n  --index https://packages.example.com/simple", True),
+        ("--no-binary :all:", True),
+        ("--pre '--no-bin'=six", True),
+        ("--only-binary :none:", True),
+        ("-r https://packages.example.com/requirements.txt", True),
+        ("-c https://packages.example.com/constraints.txt", True),
+        ("rabbitmq-workers @ https://packages.example.com/a.whl", True),
+        ("Rabbitmq.Workers[a]@ git+https://example.com/a", True),
+        ("workers", True),
+        ("Workers[a]>=1", True),
+        ("# -i https://packages.example.com/simple", False),
+        ("--pre  # --no-binary six", False),
+        ("--extra-index-url https://packages.example.com/simple", False),
+        ("--only-binary :all:", False),
+        ("rabbitmq-workers>=0.5", False),
+        ("rabbitmq-workers  # ask bob@example.com", False),
+        ("workers-extra==1", False),
+    ],
+)
+def test_values_refuse_exactly_the_requirements_that_the_installer_refuses(
+    folder: Path, line: str, is_refused: bool
+) -> None:
+    write(folder, {"requirements.txt": f"six\n{line}\n"})
+
+    with pytest.raises(install.InstallError) if is_refused else nullcontext():
+        install.check_requirements(folder / "requirements.txt")
+    with pytest.raises(ConfigError, match=r"^requirements.txt:2 ") if is_refused else nullcontext():
+        collect(folder)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-32"])
+def test_requirements_ship_in_any_encoding_that_pip_reads(folder: Path, encoding: str) -> None:
+    lists = {"requirements.txt": "-r more.txt # für alle\r\n", "more.txt": "six\r\n"}
+    for name, text in lists.items():
+        (folder / name).write_bytes(text.encode(encoding))
+
+    assert collect(folder).files == PACKAGE | lists
+
+
+@pytest.mark.parametrize(
+    ("header", "encoding"),
+    [
+        ("# coding: latin-1\n", "latin-1"),
+        ("#!/usr/bin/env python\n# -*- coding: cp1252 -*-\r\n", "cp1252"),
+        ("# vim: set fileencoding=iso-8859-15 :\n", "iso-8859-15"),
+        ("# coding: latin-1\n", "utf-8"),
+        ("", "utf-8-sig"),
+    ],
+)
+def test_module_in_any_encoding_means_the_same_in_a_pod(
+    folder: Path, header: str, encoding: str
+) -> None:
+    source = f"{header}CITY = 'Köln, coding: latin-1'\n".encode(encoding)
+    (folder / "cities.py").write_bytes(source)
+
+    shipped = collect(folder).files["cities.py"].encode()
+
+    assert ast.dump(ast.parse(shipped)) == ast.dump(ast.parse(source))
+
+
+@pytest.mark.parametrize("kind", ["private key", "link", "linked package"])
+def test_module_that_cannot_ship_fails_the_command_only_if_the_app_imports_it(
+    folder: Path, kind: str
+) -> None:
+    write(folder, {"../outside/__init__.py": ""})
+    if kind == "private key":
+        write(folder, {"keys.py": r"KEY = '-----BEGIN PRIVATE KEY-----\nMIIE'"})
+    elif kind == "link":
+        (folder / "keys.py").symlink_to("../outside/__init__.py")
+    else:
+        (folder / "keys").symlink_to("../outside")
+    assert program.run("values", "shop:app").returncode == 0
+
+    write(folder, {"shop/__init__.py": f"{APP}import keys"})
+    failed = program.run("values", "shop:app")
+
+    assert failed.returncode == 2
+    assert "The app imports keys" in failed.stderr
+
+
+def test_imported_module_that_git_ignores_gets_a_warning_since_it_may_be_optional(
+    folder: Path,
+) -> None:
+    write(
+        folder, {".gitignore": "local.py", "local.py": "", "shop/__init__.py": f"{APP}import local"}
+    )
+
+    result = program.run("values", "shop:app")
+
+    assert result.returncode == 0
+    assert "The app imports local.py, which git ignores" in result.stderr
