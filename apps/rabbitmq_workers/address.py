@@ -47,6 +47,8 @@ def parse_address(url: str, name: str = "MQ_URL") -> Address:
 
     Its ValueError calls the URL `name`, and never quotes the credentials.
     """
+    if url.startswith("\ufeff"):
+        raise ValueError(f"{name} begins with a byte order mark. Save it as UTF-8 without one.")
     if not url.lstrip().lower().startswith(("amqp://", "amqps://")):
         raise ValueError(f"{name} must start with amqp:// or amqps://, as in {SHAPE}.")
 

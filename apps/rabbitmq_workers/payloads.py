@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from codecs import BOM_UTF8
+from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable
 from dataclasses import is_dataclass
 from types import NoneType, UnionType
@@ -16,7 +16,7 @@ from rabbitmq_workers.errors import (
     MalformedPayloadError,
     UnknownTypeError,
 )
-from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message
+from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, decode_short_string
 
 Class = TypeVar("Class", bound=type)
 Decoder: TypeAlias = Callable[[Message], object]
@@ -27,6 +27,7 @@ MAX_FIELDS = 5
 """The most invalid fields that an error message names."""
 MAX_ERRORS = 1000
 """With more errors, it names none: pydantic can only list them all, at 2 kB of memory each."""
+PLAIN_ENCODINGS = ("utf-8", "utf8", "identity")
 ARRAY_ADVICE = (
     "The body is a JSON array. To read it, annotate the handler's parameter with pydantic's"
     " RootModel, such as RootModel[list[Order]]. A plain list means a batch of messages."
@@ -204,6 +205,8 @@ class JsonDecoder:
                 return self._adapter.validate_json(message.body.removeprefix(BOM_UTF8))
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
+            if _is_malformed(error):
+                _refuse_other_encoding(message)
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
             text = f"The message's body doesn't match {self._name}. {_format_errors(error)}"
             if self._explains_arrays and _is_unexpected_array(error):
@@ -246,11 +249,26 @@ def _decode_text(message: Message) -> str:
     try:
         return message.body.decode()
     except UnicodeDecodeError as error:
+        _refuse_other_encoding(message)
         reason = (
             f"The message's body is not text, because byte {error.start} is not valid UTF-8. To"
             " accept any body, annotate the handler's parameter as bytes."
         )
         raise MalformedPayloadError(reason) from None
+
+
+def _refuse_other_encoding(message: Message) -> None:
+    """Raise MalformedPayloadError if an encoding explains why a body can't be read."""
+    encoding = decode_short_string(message.properties.content_encoding)
+    if encoding and encoding.lower() not in PLAIN_ENCODINGS:
+        raise MalformedPayloadError(
+            f"The message has the content_encoding {encoding!r}, which the worker doesn't decode."
+            " Annotate the handler's parameter as bytes, and decode the body yourself."
+        ) from None
+    if message.body.startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
+        raise MalformedPayloadError(
+            "The message's body is UTF-16 text. Publish it as UTF-8."
+        ) from None
 
 
 def _is_malformed(error: ValidationError) -> bool:

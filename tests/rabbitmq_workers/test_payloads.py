@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gzip
 import json
+import re
 import tracemalloc
 from codecs import BOM_UTF8
 from dataclasses import dataclass
@@ -164,6 +166,25 @@ def test_invalid_payload_is_dead_lettered_naming_its_field(
     annotation: Any, body: Any, cause: str
 ) -> None:
     assert str(received(annotation, body)).startswith(cause)
+
+
+@pytest.mark.parametrize("annotation", [Placed, dict, str])
+@pytest.mark.parametrize(
+    ("body", "encoding", "cause"),
+    [
+        (gzip.compress(b'{"id": 1}'), "gzip", "has the content_encoding 'gzip'"),
+        ('{"id": 1}'.encode("utf-16"), None, "is UTF-16 text"),
+        (b"\xff", "utf-8", "UTF-8|Invalid JSON"),
+    ],
+    ids=["gzip", "UTF-16", "as Celery labels it"],
+)
+def test_error_of_an_unreadable_body_names_its_encoding(
+    annotation: Any, body: bytes, encoding: str | None, cause: str
+) -> None:
+    error = str(received(annotation, Publishing(body, content_encoding=encoding)))
+
+    assert re.search(cause, error), error
+    assert ("content_encoding" in error) == (encoding == "gzip")
 
 
 @pytest.mark.parametrize(("body", "attempts"), [(b"{", 1), (b"\xff", 1), (b"{}", 3), (b"[]", 3)])

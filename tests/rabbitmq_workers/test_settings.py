@@ -15,6 +15,7 @@ from rabbitmq_workers.settings import (
     ConnectionSettings,
     ConsumerSettings,
     ProducerSettings,
+    load_connection,
     load_settings,
     reload_secrets,
 )
@@ -384,3 +385,10 @@ def test_tls_settings_with_plaintext_url_are_config_error(
         "MQ_TLS_CA and MQ_TLS_SERVER_NAME would be ignored, because the broker's URL doesn't use"
         " TLS. Start the URL with amqps://, and use the broker's TLS port, which is usually 5671."
     ]
+
+
+def test_url_in_a_file_with_a_byte_order_mark_is_refused_with_that_cause(tmp_path: Path) -> None:
+    (tmp_path / "MQ_URL").write_text("amqp://u:s3cret@h", "utf-8-sig")
+
+    with pytest.raises(ConfigError, match="byte order mark"):
+        load_connection(environ={"MQ_SECRETS_DIR": str(tmp_path)})

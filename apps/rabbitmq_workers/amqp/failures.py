@@ -127,25 +127,27 @@ def name_broker(broker: str) -> str:
 
 
 def explain_login(failure: ConnectionFailure, address: Address) -> ConnectionFailure:
-    """Add a hint if a refused username or password has stray whitespace, such as from `echo`."""
+    """Add a hint if a refused username or password has a stray character that nobody sees."""
     if BAD_CREDENTIALS not in failure.text:
         return failure
 
     hints = []
     for name, text in (("username", address.username), ("password", address.password)):
-        if problem := _find_whitespace(text or ""):
+        if problem := _find_invisible(text or ""):
             hints.append(f"The {name} {problem}.")
     if not hints:
         return failure
 
     advice = (
-        "Remove the whitespace from the Secret, file or variable. Write the value with `printf %s`,"
-        " because `echo` adds a newline."
+        "Remove that character from the Secret, file or variable. Write the value with `printf %s`,"
+        " because `echo` and editors add such characters."
     )
     return replace(failure, text=" ".join([failure.text, *hints, advice]))
 
 
-def _find_whitespace(text: str) -> str | None:
+def _find_invisible(text: str) -> str | None:
+    if text.startswith("\ufeff"):
+        return "begins with a byte order mark"
     if text.endswith(("\n", "\r")):
         return "ends with a newline"
     if text != text.rstrip():

@@ -64,7 +64,7 @@ def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout:
 
 def _guess_content_type(body: bytes) -> str:
     try:
-        json.loads(body.decode())
+        json.loads(body.decode("utf-8-sig"))
     except UnicodeDecodeError:
         return BINARY
     except (ValueError, RecursionError):

@@ -117,6 +117,7 @@ def test_worker_waits_for_missing_queue_beyond_refusal_grace(harness: WorkerHarn
         ({"password": "s3cret\n"}, "The password ends with a newline"),
         ({"password": " s3cret"}, "The password begins with whitespace"),
         ({"username": "guest\r\n"}, "The username ends with a newline"),
+        ({"password": "\ufeffs3cret"}, "The password begins with a byte order mark"),
         ({"password": "s3 cret"}, None),
     ],
 )

@@ -321,3 +321,15 @@ def test_periodic_page_runs_its_handler_under_dev_by_trigger(tmp_path: Path, url
         done = program.run(*words, MQ_URL=url, PYTHONPATH=tmp_path)
         assert done.returncode == 0, done.stderr
         terminal.expect("sent the digest\n.* succeeded  queue=periodic  handler=send_digest")
+
+
+@pytest.mark.parametrize(
+    ("body", "content_type"), [("\ufeff{}", "application/json"), ("\ufeffone", "text/plain")]
+)
+def test_publish_labels_a_body_with_a_byte_order_mark_as_it_would_without(
+    harness: WorkerHarness, body: str, content_type: str
+) -> None:
+    assert program.run("publish", harness.queue, body, MQ_URL=harness.broker.url()).returncode == 0
+
+    [(properties, received)] = harness.fetch(harness.queue)
+    assert (properties.content_type, received) == (content_type, body.encode())
