@@ -20,7 +20,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from pika import spec
+from pika import BasicProperties, spec
+from pika.exceptions import ChannelClosedByBroker
 
 import rabbitmq_workers
 from rabbitmq_workers import Publisher, Publishing
@@ -66,6 +67,20 @@ def test_published_message_keeps_all_properties(
     assert (properties.content_type, properties.delivery_mode) == ("text/html", 2)
     assert (properties.reply_to, properties.correlation_id) == ("answers", "question-1")
     assert (properties.priority, properties.expiration) == (5, "60000")
+
+
+def test_longest_expiration_is_the_one_that_the_broker_accepts(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    ten_years = 10 * 365 * 86_400
+
+    publisher.publish("hello", harness.queue, expiration=ten_years)
+    with pytest.raises(rabbitmq_workers.BadMessageError, match="expiration"):
+        publisher.publish("hello", harness.queue, expiration=ten_years + 1)
+
+    assert harness.broker.depth(harness.queue) == 1
+    with pytest.raises(ChannelClosedByBroker, match="invalid expiration"):
+        harness.publish(b"", properties=BasicProperties(expiration=f"{ten_years}001"))
 
 
 @pytest.mark.parametrize("url", [None, "not a URL"], ids=["unroutable", "misconfigured"])

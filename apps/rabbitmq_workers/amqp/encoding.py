@@ -32,7 +32,7 @@ FRAME_RESERVE = 2048
 """Bytes of a frame to leave for the other properties, and for what the broker adds."""
 MAX_HEADERS_BYTES = spec.FRAME_MAX_SIZE - FRAME_RESERVE
 """The size limit of the headers. All properties must fit into one frame."""
-MAX_EXPIRATION = (2**32 - 1) // 1000
+MAX_EXPIRATION = 10 * 365 * 24 * 3600
 """The longest expiration that RabbitMQ accepts, in seconds."""
 MAX_PRIORITY = 255
 MAX_TIMESTAMP = 2**63 - 1
