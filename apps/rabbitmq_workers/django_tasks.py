@@ -127,28 +127,31 @@ class RabbitMQBackend(BaseTaskBackend):
         signals.task_started.send(type(self), task_result=result)
 
         try:
-            self._call(task, result)
+            returned = self._call(task, result)
         except BaseException as error:  # A timeout is no Exception.
             if message.is_last_attempt or isinstance(error, Reject):
                 path = f"{type(error).__module__}.{type(error).__qualname__}"
                 failure = TaskError(exception_class_path=path, traceback=traceback.format_exc())
                 self._finish(replace(result, status=TaskResultStatus.FAILED, errors=[failure]))
             raise
-        self._finish(replace(result, status=TaskResultStatus.SUCCESSFUL))
+        self._finish(replace(result, status=TaskResultStatus.SUCCESSFUL), returned)
 
-    def _call(self, task: Task, result: TaskResult) -> None:
+    def _call(self, task: Task, result: TaskResult) -> object:
         context = [TaskContext(task_result=result)] if task.takes_context else []
         returned = task.func(*context, *result.args, **result.kwargs)
         if inspect.isgenerator(returned) or inspect.isasyncgen(returned):  # A decorator hid it.
             raise TypeError(f"The task {task.name!r} {IS_GENERATOR}")
         if inspect.isawaitable(returned):
-            async_to_sync(finish_in_time)(returned)
-        else:
-            raise_if_retry_or_reject(returned)
+            return async_to_sync(finish_in_time)(returned)
 
-    def _finish(self, result: TaskResult) -> None:
-        # Robust, because a receiver's error must not run a finished task again.
+        raise_if_retry_or_reject(returned)
+        return returned
+
+    def _finish(self, result: TaskResult, returned: object = None) -> None:
         finished = replace(result, finished_at=timezone.now())
+        object.__setattr__(finished, "_return_value", returned)  # as Django's own backend does
+
+        # Robust, because a receiver's error must not run a finished task again.
         signals.task_finished.send_robust(type(self), task_result=finished)
 
     def _new_result(self, task: Task, result_id: str, arguments: Arguments) -> TaskResult:

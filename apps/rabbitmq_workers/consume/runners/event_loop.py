@@ -37,21 +37,22 @@ CLEANUP_SECONDS = 3.0
 """How long cancelled background tasks have for their `finally` blocks."""
 
 
-async def finish(returned: object) -> None:
-    """Await what a handler has returned, if that is awaitable. Raises like `_check_finished`."""
+async def finish(returned: object) -> object:
+    """Return a handler's result, and await it if necessary. Raises like `_check_finished`."""
     if inspect.isawaitable(returned):
         returned = await returned
     if returned is not None:
         _check_finished(returned)
+    return returned
 
 
-async def finish_in_time(returned: object) -> None:
+async def finish_in_time(returned: object) -> object:
     """Like `finish`, but let `current_watch` cancel the wait, which then raises HandlerTimeout."""
     watch = current_watch.get()
     watch.start(asyncio.current_task())
 
     try:
-        await finish(returned)
+        return await finish(returned)
     except BaseException as error:
         if not watch.has_cancelled_task:
             raise

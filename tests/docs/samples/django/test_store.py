@@ -158,6 +158,29 @@ def test_task_that_returns_reject_or_retry_is_a_dead_letter(function):
     assert broker.consumed("default").dead
 
 
+def double(number):
+    return 2 * number
+
+
+async def double_async(number):
+    return 2 * number
+
+
+@pytest.mark.parametrize("function", [double, double_async])
+def test_receiver_of_a_finished_task_gets_its_return_value(function):
+    values = []
+
+    def receiver(task_result, **_):
+        values.append(task_result.return_value)
+
+    doubling = task(function)
+    signals.task_finished.connect(receiver)
+
+    with MemoryBroker(app):
+        doubling.enqueue(21)
+    assert values == [42]
+
+
 async def hang():
     await asyncio.Event().wait()
 
