@@ -48,13 +48,19 @@ def test_slow_rollout_passes_with_a_warning_once_one_broker_is_ready(follow: Fol
 def test_rollout_without_a_ready_broker_fails_but_suggests_deleting_no_running_pod(
     follow: Follow,
 ) -> None:
-    passed, output = follow(updated=set(), running={0, 1})
+    passed, output = follow(updated=set(), running={0, 1, 2})
     assert not passed
     assert "`kubectl --namespace shop describe pod mq-2`" in output
     assert "delete" not in output
 
 
+def test_last_broker_that_is_down_is_named_for_deletion_too(follow: Follow) -> None:
+    """Kubernetes 1.35.0 to 1.35.3 replace no pod that is down, not even the last."""
+    _, output = follow(updated=set(), running={0, 1})
+    assert "`kubectl --namespace shop delete pod mq-2`" in output
+
+
 def test_stuck_rollout_prints_the_command_that_replaces_the_old_pods(follow: Follow) -> None:
     passed, output = follow(updated=set(), running=set())
     assert not passed
-    assert "`kubectl --namespace shop delete pod mq-0 mq-1`" in output
+    assert "`kubectl --namespace shop delete pod mq-0 mq-1 mq-2`" in output

@@ -40,9 +40,9 @@ class Rollout:
         step = f"See {look}. Then correct the values and upgrade again, or roll back."
         findings = [Finding("error", "rollout", "brokers", message, step)]
 
-        down = [_pod(host) for host in pending[:-1] if not runs_rabbitmq(host)]
+        down = [_pod(host) for host in pending if not runs_rabbitmq(host)]
         if down:
-            message = f"Kubernetes won't update {', '.join(down)} before {newest} is ready"
+            message = f"Kubernetes may not update a pod that is down: {', '.join(down)}"
             step = f"Once the values are right, run `{kubectl} delete pod {' '.join(down)}`."
             findings.append(Finding("error", "rollout", "brokers", message, step, OLD_REVISION))
         return findings
