@@ -24,9 +24,11 @@ from admin.common.errors import ApiError
 from admin.common.findings import Finding
 from admin.common.management import Management
 from admin.common.settings import Login, Release, Settings
+from admin.reconciler import server
 from admin.reconciler.health import DAY_SECONDS, Broker, broker_findings, read_brokers
+from admin.reconciler.loop import Loop
 from tests.support.certificates import Authority
-from tests.support.deployment import OPERATOR, Deployment
+from tests.support.deployment import OPERATOR, Deployment, Values
 from tests.support.doctor import doctor
 from tests.support.waiting import wait_until
 
@@ -114,6 +116,36 @@ def test_operator_policy_that_changes_a_queue_is_reported(deployment: Deployment
     finally:
         deployment.send("DELETE", *policy)
     assert finding.message == "the operator policy cap applies, so max-length is 3 instead of unset"
+
+
+@needs_broker
+@pytest.mark.slow
+def test_only_dead_letters_that_cannot_leave_are_reported_with_their_route(
+    deployment: Deployment,
+) -> None:
+    def expiring(routing_key: str) -> Values:
+        dead_letter = {"exchange": "expired", "routingKey": routing_key}
+        return {"messageTtlSeconds": 0.05, "maxLength": 3, "deadLetter": dead_letter}
+
+    def findings(queue: str) -> dict[str, str]:
+        found = doctor(deployment).findings
+        return {it.code: it.message for it in found if it.subject == f"queue {queue}"}
+
+    archive = {"bindings": {"expired": ["offer"]}}
+    queues = {"right": expiring("offer"), "typo": expiring("ofer"), "archive": archive}
+    deployment.upgrade({"exchanges": {"expired": {"type": "direct"}}, "queues": queues})
+    for queue in ("right", "typo"):
+        deployment.publish(queue, 3)
+    wait_until(lambda: {"stuck", "full"} <= findings("typo").keys(), every_s=0.5)
+    wait_until(lambda: findings("right").keys() == {"dead-letters"}, every_s=0.5)
+
+    route = "the exchange expired with the routing key ofer"
+    assert findings("typo")["stuck"] == f"3 messages can't leave for {route}"
+    deployment.pod.reconcile()
+    metrics = server.metrics(Loop(deployment.pod.reconciler))
+    assert [line for line in metrics if line.startswith("rabbitmq_reconciler_stuck")] == [
+        f'rabbitmq_reconciler_stuck_messages{{vhost="/",queue="typo",route="{route}"}} 3\n'
+    ]
 
 
 @needs_broker

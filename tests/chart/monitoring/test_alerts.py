@@ -325,6 +325,15 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         {"RabbitMQMessagesStuck"},
     ),
     "a dead-letter queue is missing": (holding("mails", others=1), {"RabbitMQMessagesStuck"}),
+    "dead letters can't leave a queue with delayed retry": (
+        {
+            **holding("own", others=1),
+            series("rabbitmq_reconciler_stuck_messages", job="reconciler", queue="own"): constant(
+                1
+            ),
+        },
+        {"RabbitMQMessagesStuck"},
+    ),
     "RabbitMQ's delayed retry holds messages": (holding("theirs.v1", others=1), set()),
     "an own image's retry waits": (holding("own", others=1), set()),
     "Celery's countdowns wait": (holding("celery_delayed_12", ready=20000), set()),

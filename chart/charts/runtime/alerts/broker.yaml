@@ -164,12 +164,13 @@
   severity: warning
   summary: Messages were dead-lettered
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-# RabbitMQ doesn't export `messages_dlx`, the messages that wait to be dead-lettered. So count those that are neither ready
-# nor unacknowledged, except on queues with delayed retry, whose waiting messages would count too.
+# RabbitMQ doesn't export `messages_dlx`, the messages that wait to be dead-lettered, so the reconciler does for the release's
+# queues. Elsewhere, count those that are neither ready nor unacknowledged, unless a delayed retry would count too.
 - alert: RabbitMQMessagesStuck
   to: queues
   expr: |
-    max by (vhost, queue) (
+    max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{$reconciler}) > $threshold
+    or on (vhost, queue) max by (vhost, queue) (
       $counts_messages{$queues,queue!~$delayedRetryQueues}
       - $counts_messages_ready{$queues}
       - $counts_messages_unacked{$queues}
@@ -178,7 +179,7 @@
   threshold: 0
   severity: warning
   summary: Delayed or dead messages cannot reach their queue
-  description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+  description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
 # The reconciler reaches any one broker in each pass, so take the earliest of the recent dates.
 - alert: RabbitMQCertificateExpires
   to: reconciler

@@ -194,7 +194,7 @@ def _queue_row(queue: Queue) -> Sequence[object]:
         queue.ready,
         queue.unacknowledged,
         queue.delayed,
-        queue.dead,
+        queue.dead + queue.stuck,
         queue.consumers,
         f"{queue.publish_rate:.1f}",
         f"{queue.deliver_rate:.1f}",

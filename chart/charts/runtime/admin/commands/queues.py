@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from time import monotonic, sleep
 
 from admin.brokers.replicas import DEFAULT_REPLICAS, quorum_path
+from admin.common.dead_letters import count_stuck, describe_route, effective_settings
 from admin.common.definitions import Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
 from admin.common.management import Management, list_path
@@ -20,7 +21,7 @@ from admin.topology.objects import delay_queue_names, delay_target
 COLUMNS = (
     "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
     "durable,exclusive,auto_delete,"
-    "messages,messages_ready,messages_unacknowledged,messages_delayed,"
+    "messages,messages_ready,messages_unacknowledged,messages_delayed,messages_dlx,"
     "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 )
 BINDING_COLUMNS = "vhost,source,destination,destination_type"
@@ -67,6 +68,9 @@ class Queue:
     """Whether it goes away with its clients."""
     is_durable: bool = True
     has_dead_letter_exchange: bool = True
+    stuck: int = 0
+    """Dead letters that are still inside it, because `route` hasn't taken them."""
+    route: str = ""
 
 
 def read_queues(api: Management, release: Release) -> list[Queue]:
@@ -193,18 +197,14 @@ def _parse_queue(
         exchanges=tuple(sorted(sources)),
         is_temporary=bool(row.get("exclusive") or row.get("auto_delete")),
         is_durable=row.get("durable", True),
-        has_dead_letter_exchange="dead-letter-exchange" in _settings(row),
+        has_dead_letter_exchange="dead-letter-exchange" in effective_settings(row),
+        stuck=count_stuck(row),
+        route=describe_route(row) if count_stuck(row) else "",
     )
 
 
-def _settings(row: Body) -> Body:
-    # Read only the x- arguments. RabbitMQ ignores the others, so they may hold anything.
-    arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
-    return (row.get("effective_policy_definition") or {}) | arguments
-
-
 def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
-    settings = _settings(row)
+    settings = effective_settings(row)
     # By convention, NAME.retry holds messages for a while and then returns them to NAME.
     is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
     is_delay_queue = delay_target(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
@@ -257,7 +257,15 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         step = f"Narrow the pattern of that policy or operator policy: {policies}"
         yield Finding("error", "expires", subject, message, step)
 
-    if queue.max_length and (queue.ready or 0) >= queue.max_length:
+    if queue.stuck:
+        message = f"{queue.stuck} messages can't leave for {queue.route}"
+        step = (
+            "If they stay, that route leads to no queue, or to one that is full or down. Correct"
+            " the route, or repair that queue."
+        )
+        yield Finding("warning", "stuck", subject, message, step)
+
+    if queue.max_length and (queue.ready or 0) + queue.stuck >= queue.max_length:
         message = f"it is at its limit of {queue.max_length}, so it refuses or drops messages"
         step = "Add consumers, or raise its maxLength."
         yield Finding("warning", "full", subject, message, step, FULL_QUEUE)

@@ -9,11 +9,12 @@ from time import monotonic
 
 from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
+from admin.common import dead_letters
 from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
 from admin.common.errors import AdminError, ApiError, InputError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
-from admin.common.management import Management, log_in, path
+from admin.common.management import Management, list_path, log_in, path
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.common.signals import defer_sigterm
 from admin.reconciler import changes
@@ -50,6 +51,8 @@ class Reconciler:
         self.deletions = DeletionLog()
         self.queues: list[Body] = []
         """On an external broker, the release's queues with their counts, from the last pass."""
+        self.stuck: list[Body] = []
+        """The release's queues whose dead letters couldn't leave in the last pass."""
         self.certificate_expiry: float | None = None
         """As in `Management`. Failed passes keep it, because they all fail after the expiry."""
         self._last_login: Login | None = None
@@ -87,6 +90,8 @@ class Reconciler:
         plan, actual = this_pass.converge()
         if release.is_external:
             self.queues = [actual.objects[key] for key in plan.queues if key in actual.objects]
+        if all(node.running for node in nodes):  # Otherwise listing the queues may hang.
+            self.stuck = _find_stuck(api, release, plan)
         if actual.paused_since:
             return [*desired.findings, paused_finding(actual.paused_since, plan, release)]
 
@@ -338,6 +343,17 @@ def _declares_queues(change: Change) -> bool:
     if change.action == "delete":
         return False
     return change.key.kind == "queue" or change.key == imports.TOPOLOGY
+
+
+def _find_stuck(api: Management, release: Release, plan: Plan) -> list[Body]:
+    """Return the release's queues that hold dead letters. RabbitMQ's own metrics can't tell."""
+    try:
+        rows = api.get(f"{list_path('queues', release)}?columns={dead_letters.COLUMNS}")
+    except ApiError:  # A queue's odd argument breaks the list, and must not fail the pass.
+        return []
+
+    stuck = filter(dead_letters.count_stuck, rows)
+    return [row for row in stuck if Key("queue", row["vhost"], row["name"]) in plan.queues]
 
 
 def _waiting_for_majority(nodes: list[Node], release: Release) -> Finding:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import socket
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from threading import Thread
 
+from admin.common.dead_letters import count_stuck, describe_route
 from admin.common.definitions import Body
 from admin.common.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, WAITING
 from admin.reconciler.loop import Loop
@@ -107,6 +108,12 @@ def metrics(loop: Loop) -> Iterator[str]:
         description = "When the broker's certificate or its CA expires."
         yield from _metric("certificate_expiry_timestamp_seconds", description, {"": expiry})
 
+    stuck = {
+        _labels(queue, route=describe_route(queue)): count_stuck(queue)
+        for queue in loop.reconciler.stuck
+    }
+    yield from _metric("stuck_messages", "Dead letters that can't leave their queue.", stuck)
+
     # A stream counts every message that it keeps as ready, which would look like a backlog.
     queues = [queue for queue in loop.reconciler.queues if queue.get("type") != "stream"]
     for name, (field, description) in QUEUE_METRICS.items():
@@ -115,12 +122,13 @@ def metrics(loop: Loop) -> Iterator[str]:
             yield from _metric(f"queue_{name}", description, samples)
 
 
-def _labels(queue: Body) -> str:
-    vhost, name = (queue[field].translate(LABEL_ESCAPES) for field in ("vhost", "name"))
-    return f'{{vhost="{vhost}",queue="{name}"}}'
+def _labels(queue: Body, **more: str) -> str:
+    labels = {"vhost": queue["vhost"], "queue": queue["name"], **more}
+    pairs = (f'{name}="{value.translate(LABEL_ESCAPES)}"' for name, value in labels.items())
+    return f"{{{','.join(pairs)}}}"
 
 
-def _metric(name: str, description: str, samples: dict[str, float]) -> Iterator[str]:
+def _metric(name: str, description: str, samples: Mapping[str, float]) -> Iterator[str]:
     kind = "counter" if name.endswith("_total") else "gauge"
     yield f"# HELP {PREFIX}_{name} {description}\n"
     yield f"# TYPE {PREFIX}_{name} {kind}\n"
