@@ -82,9 +82,10 @@ default_vhost:
     {{- /* The preflight's pod has no variables, so check here. A lower-case name refers to another setting. */}}
     {{- if and $.Values.broker.preflight.enabled (not $.Values.broker.envFrom) }}
       {{- $chartEnv := include "rabbitmq-workers.broker.env" $ | fromYaml }}
-      {{- $defined := concat (keys $chartEnv $.Values.broker.env) (list "ANY_ADDRESS" "HOME" "HOSTNAME" "SEED_NODE") }}
+      {{- $defined := keys $chartEnv $.Values.broker.env }}
+      {{- $inEveryPod := `^\$\((ANY_ADDRESS|SEED_NODE|HOME|HOSTNAME|PATH|KUBERNETES_(SERVICE_|PORT)\w*)\)` }}
       {{- range regexFindAll `\$\([A-Z_][A-Z0-9_]*\)` (regexReplaceAll `#.*` . "") -1 }}
-        {{- if not (has (trimAll "$()" .) $defined) }}
+        {{- if not (or (has (trimAll "$()" .) $defined) (regexMatch $inEveryPod .)) }}
           - broker.extraConfig has {{ . }}, but broker.env has no such variable, so a broker couldn't
             start. Correct the name, or set broker.env.{{ trimAll "$()" . }}. If your image or a webhook
             supplies the variable, set broker.preflight.enabled to false

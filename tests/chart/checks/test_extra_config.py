@@ -59,6 +59,8 @@ def test_variable_that_is_or_may_be_defined_is_accepted(
         "node_tags.cluster = $(cluster_name)",
         "stream.advertised_host = $(POD_NAME).$(POD_NAMESPACE)",
         "stream.advertised_host = $(HOSTNAME)",
+        "cluster_formation.k8s.host = $(KUBERNETES_SERVICE_HOST)",
+        "cluster_formation.k8s.port = $(KUBERNETES_PORT_443_TCP_PORT)",
         "mqtt.listeners.tcp.1 = $(ANY_ADDRESS):1883",
     ],
 )
