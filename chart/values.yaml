@@ -670,7 +670,7 @@ workerDefaults:
     # the queue that needs the most pods.
     keda:
       # -- Metric to scale on: QueueLength (messages), MessageRate or DeliverGetRate (messages per
-      # second).
+      # second). DeliverGetRate needs KEDA 2.18, and a `minReplicas` of at least 1.
       mode: QueueLength
       # -- The target of the metric for each pod. For example, a target of 100 and a queue of 500
       # messages give 5 pods.
@@ -691,8 +691,9 @@ workerDefaults:
       # broker requires this value, unless you set `externalBroker.management`.
       authentication: ""
       # -- The URL of the management API, with the virtual host, such as https://host:15671/orders.
-      # If empty, KEDA polls this release's broker. An external broker requires this value, unless
-      # you set `externalBroker.management`.
+      # KEDA takes the last segment of the path for the virtual host, so end a path prefix with a
+      # slash. If empty, KEDA polls this release's broker. An external broker requires this value,
+      # unless you set `externalBroker.management`.
       managementUrl: ""
   podDisruptionBudget:
     # -- Limit how many ready pods a node drain can evict at a time. A pod that isn't ready can

@@ -254,6 +254,11 @@ would shrink to one pod and stay there.
   {{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
     - {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod. Use at least 1.
       Only a consumer can scale to 0, with {{ $.path }}.autoscaling.type set to keda
+  {{- else if and (eq $scaling.type "keda") (eq (int $scaling.minReplicas) 0) }}
+    {{- if and (eq $scaling.keda.mode "DeliverGetRate") (not $scaling.keda.triggers) }}
+      - {{ $.path }}.autoscaling.minReplicas is 0, but with the mode DeliverGetRate, KEDA would never
+        start a pod, because nothing is delivered without one. Use at least 1, or another mode
+    {{- end }}
   {{- end }}
 
   {{- $cpuRequest := ((.componentValues.resources).requests).cpu }}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 import yaml
 
@@ -213,3 +215,18 @@ def test_test_pod_has_the_workers_cpu_up_to_a_cap(
 
     found = (each["resources"] for each in containers(pod_spec(release, "test")))
     assert {(each["requests"]["cpu"], each["limits"]["cpu"]) for each in found} == {expected}
+
+
+def test_scaling_to_zero_on_deliveries_is_refused_unless_another_trigger_starts_a_pod(
+    render: Render,
+) -> None:
+    def consumer(minimum: int, **keda: Any) -> dict[str, Any]:
+        keda = {"mode": "DeliverGetRate", **keda}
+        return {"consumer": {"autoscaling": {"type": "keda", "minReplicas": minimum, "keda": keda}}}
+
+    (refusal,) = refusals(render, consumer(0))
+
+    assert refusal.startswith("consumer.autoscaling.minReplicas is 0, but with the mode DeliverGet")
+    assert render(consumer(1)).manifests
+    assert render(consumer(0, mode="MessageRate")).manifests
+    assert render(consumer(0, triggers=[{"type": "cron", "metadata": {}}])).manifests
