@@ -189,6 +189,11 @@ env:
   {{- end }}
 {{- end -}}
 
+{{/* Escapes a text for `env`, `command` or `args`, in which Kubernetes expands $(NAME) and $$. Usage: TEXT */}}
+{{- define "rabbitmq-workers.unexpanded" -}}
+  {{- toString . | replace "$" "$$" -}}
+{{- end -}}
+
 {{/* Prints "true" if extraVolumeMounts already mounts /tmp. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.hasCustomTmp" -}}
   {{- with .componentValues.extraVolumeMounts -}}

@@ -111,10 +111,9 @@ spec:
       rules:
         {{- range $alert := $alerts }}
         {{- $_ := set $placeholders "threshold" (include "rabbitmq-workers.text" .threshold) }}
-        {{- range $placeholder, $replacement := $placeholders }}
-          {{- range $part, $text := pick $alert "expr" "summary" "description" }}
-            {{- $_ := set $alert $part (trim $text | replace (print "$" $placeholder) $replacement) }}
-          {{- end }}
+        {{- range $part, $text := pick $alert "expr" "summary" "description" }}
+          {{- $template := dict "text" (trim $text) "placeholders" $placeholders }}
+          {{- $_ := set $alert $part (include "rabbitmq-workers.fillPlaceholders" $template) }}
         {{- end }}
         - alert: {{ .alert }}
           expr: {{ quote .expr }}
@@ -135,3 +134,15 @@ spec:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}
+
+{{/*
+Replaces each $NAME of a text in one pass, so that a queue's name in a replacement stays as it is.
+Other names, such as Prometheus's $labels, stay too.
+Usage: dict "text" TEXT "placeholders" MAP
+*/}}
+{{- define "rabbitmq-workers.fillPlaceholders" -}}
+  {{- range regexFindAll `\$[A-Za-z]*|[^$]+` .text -1 -}}
+    {{- $name := hasPrefix "$" . | ternary (trimPrefix "$" .) "" -}}
+    {{- dig $name . $.placeholders -}}
+  {{- end -}}
+{{- end -}}

@@ -57,7 +57,7 @@ Usage: dict "root" $ "host" (a name of the Service)
 {{- if $facts.isShared -}}
 {{- $external := .root.Values.externalBroker -}}
 {{- with $external.management.url }}
-MANAGEMENT_URL: {{ quote . }}
+MANAGEMENT_URL: {{ include "rabbitmq-workers.unexpanded" . | quote }}
 {{- end }}
 {{- with $external.tls.serverName }}
 MANAGEMENT_SERVER_NAME: {{ quote . }}
@@ -65,7 +65,7 @@ MANAGEMENT_SERVER_NAME: {{ quote . }}
 {{- else -}}
 {{- $api := $facts.management -}}
 MANAGEMENT_URL: {{ printf "%s://%s:%v%s" $api.scheme .host $api.number $api.path | quote }}
-DEFAULT_ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
+DEFAULT_ADMINISTRATOR: {{ include "rabbitmq-workers.unexpanded" .root.Values.broker.auth.username | quote }}
 {{- if eq $api.scheme "https" }}
 MANAGEMENT_SERVER_NAME: {{ $facts.tls.serverName | default $facts.broker | quote }}
 {{- end }}

@@ -60,7 +60,7 @@ variable as unset.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.test.variables" -}}
-MQ_QUEUE: {{ toJson .root.facts.testQueue }}
+MQ_QUEUE: {{ include "rabbitmq-workers.unexpanded" .root.facts.testQueue | toJson }}
 MQ_COUNT: 1
 # The test queue needs no dead letters.
 MQ_INSPECT_QUEUE: false

@@ -2,9 +2,8 @@
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $scope := merge (dict "configMap" (include "rabbitmq-workers.componentName" .)) . -}}
 {{- if .hasFramework -}}
-  {{- /* Kubernetes expands $(NAME) in `env`, and reads $$ as a dollar sign. */ -}}
-  {{- $settings := include "rabbitmq-workers.worker.codeSettings" . | replace "$" "$$" | fromYaml -}}
-  {{- $_ := set $scope "codeSettings" $settings -}}
+  {{- $settings := include "rabbitmq-workers.worker.codeSettings" . -}}
+  {{- $_ := set $scope "codeSettings" (include "rabbitmq-workers.unexpanded" $settings | fromYaml) -}}
 {{- end -}}
 
 {{- /* Remove the password before hashing the URL, so that a new password restarts no pod. */ -}}

@@ -37,8 +37,10 @@ spec:
           restartPolicy: OnFailure
           volumes:
             {{- include "rabbitmq-workers.worker.volumes" $scope | trim | nindent 12 }}
-          {{- /* The volumes have the credentials in existingSecret. Keep its other keys out of envFrom. */}}
-          {{- $_ := unset $values "existingSecret" }}
+          {{- if not (hasKey $values "envFrom") }}
+            {{- /* The volumes have the credentials in existingSecret. Keep its other keys out of envFrom. */}}
+            {{- $_ := unset $values "existingSecret" }}
+          {{- end }}
           {{- if $scope.installs }}
           initContainers:
             {{- include "rabbitmq-workers.installer.container" $scope | nindent 12 }}
@@ -53,7 +55,7 @@ spec:
                 - {{ print "--schedule=" $schedule.schedule | quote }}
                 - {{ print "--time-zone=" $timeZone | quote }}
                 - --
-                - {{ quote $schedule.queue }}
+                - {{ include "rabbitmq-workers.unexpanded" $schedule.queue | quote }}
                 - {{ quote $name }}
 {{- end }}
 {{- end }}
@@ -75,6 +77,19 @@ serviceAccount:
   {{- omit .componentValues.serviceAccount "automount" | toYaml | nindent 2 }}
 
 {{- /* Keep only the variables and volumes needed to install `workers` and to connect. */}}
+{{- $volumes := dict "extraVolumes" list "extraVolumeMounts" list }}
+{{- range $key, $_ := $volumes }}
+  {{- range get $.componentValues $key }}
+    {{- $name := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .name) }}
+    {{- if include "rabbitmq-workers.worker.needsVolume" (dict "worker" $ "name" $name) }}
+      {{- $_ := set $volumes $key (append (get $volumes $key) .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{ toYaml $volumes }}
+
+{{- $needed := dict "env" .componentValues.env "mounts" $volumes.extraVolumeMounts }}
+{{- $names := include "rabbitmq-workers.schedule.variables" $needed | fromJsonArray }}
 env:
   {{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
   {{- range $name, $value := pick $settings "MQ_APP_ID" "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" }}
@@ -83,17 +98,39 @@ env:
   {{- end }}
   {{- end }}
   {{- range $name, $value := .componentValues.env }}
-  {{- if regexMatch "^(MQ_|PIP_|SSL_CERT_|(PYTHON)?PATH$|(?i:https?|no)_(?i:proxy)$)" $name }}
+  {{- if has $name $names }}
   {{ quote $name }}: {{ kindIs "string" $value | ternary (quote $value) (toJson $value) }}
   {{- end }}
+  {{- $names = without $names $name }}
   {{- end }}
-{{- range $key := list "extraVolumes" "extraVolumeMounts" }}
-{{ $key }}:
-  {{- range get $.componentValues $key }}
-  {{- $name := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .name) }}
-  {{- if include "rabbitmq-workers.worker.needsVolume" (dict "worker" $ "name" $name) }}
-  - {{ toJson . }}
-  {{- end }}
-  {{- end }}
+{{- if $names }}
+{{- /* These names are referred to, and only a Secret or a ConfigMap can have them. */}}
+envFrom: {{ toJson .componentValues.envFrom }}
 {{- end }}
+{{- end -}}
+
+{{/*
+Prints, as a JSON array, the names of the consumer's variables that a schedule's pod needs: its own
+settings, and each $(NAME) that those settings or the pod's mounts refer to.
+Usage: dict "env" MAP "mounts" LIST
+*/}}
+{{- define "rabbitmq-workers.schedule.variables" -}}
+  {{- $names := list -}}
+  {{- range $name, $_ := .env -}}
+    {{- if regexMatch "^(MQ_|PIP_|SSL_CERT_|(PYTHON)?PATH$|(?i:https?|no)_(?i:proxy)$)" $name -}}
+      {{- $names = append $names $name -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- /* A mount may refer to a variable, whose own references go two levels deep. */ -}}
+  {{- range until 3 -}}
+    {{- $texts := toJson $.mounts -}}
+    {{- range $names -}}
+      {{- $texts = print $texts (get $.env . | toJson) -}}
+    {{- end -}}
+    {{- range regexFindAll `\$\([^()"]+\)` (replace "$$" "" $texts) -1 -}}
+      {{- $names = append $names (trimAll "$()" .) | uniq -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $names -}}
 {{- end -}}

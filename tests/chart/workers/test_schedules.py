@@ -108,6 +108,44 @@ def test_tick_keeps_the_certificate_that_its_consumer_names(render: Render) -> N
     assert volume(spec, "ca")["secret"] == {"secretName": "release-name-ca"}
 
 
+def test_tick_keeps_the_variables_that_its_own_variables_and_mounts_refer_to(
+    render: Render,
+) -> None:
+    password = {"secretKeyRef": {"name": "proxy", "key": "password"}}
+    needed = {
+        "HTTPS_PROXY": "http://$(PROXY_LOGIN)@proxy",
+        "PROXY_LOGIN": "me:$(PROXY_PASSWORD)",
+        "PROXY_PASSWORD": password,
+        "MQ_TLS_CA": "/ca/$$(THEIRS).crt",
+        "ZONE": "north",
+    }
+    consumer = {
+        "env": needed | {"THEIRS": "$(DATABASE)"},
+        "envFrom": [{"secretRef": {"name": "theirs"}}],
+        "extraVolumes": [{"name": "ca", "secret": {"secretName": "ca"}}],
+        "extraVolumeMounts": [{"name": "ca", "mountPath": "/ca", "subPathExpr": "$(ZONE)"}],
+    }
+    spec = tick_pod(render(SCHEDULES | {"consumer": consumer}))
+
+    for container in (*spec["initContainers"], *spec["containers"]):
+        names = {each["name"] for each in container["env"]}
+        assert names & consumer["env"].keys() == needed.keys()
+        assert "envFrom" not in container
+
+
+@pytest.mark.parametrize(
+    "source", [{"envFrom": [{"secretRef": {"name": "proxy"}}]}, {"existingSecret": "proxy"}]
+)
+def test_tick_keeps_the_secret_that_must_hold_a_variable_that_it_refers_to(
+    render: Render, source: dict[str, Any]
+) -> None:
+    consumer = {"env": {"HTTPS_PROXY": "http://me:$(PROXY_PASSWORD)@proxy"}, **source}
+
+    [install] = tick_pod(render(SCHEDULES | {"consumer": consumer}))["initContainers"]
+
+    assert install["envFrom"] == [{"secretRef": {"name": "proxy"}}]
+
+
 def test_long_names_give_different_cron_jobs_that_fit(render: Render) -> None:
     keys = [f"_Send_the_weekly_digest_to_{whom}" for whom in ("customers", "suppliers")]
     release = render({"schedules": dict.fromkeys(keys, DAILY)})
