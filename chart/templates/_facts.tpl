@@ -169,11 +169,15 @@ of them must work with another broker during this upgrade, which includes a brok
   {{- $_ := set .facts "liveBrokers" $brokers -}}
 {{- end -}}
 
-{{/* version: the RabbitMQ version to install; empty if unknown. */}}
+{{/*
+version: the RabbitMQ version to install; empty if unknown.
+isBefore43: whether it is known to be older than 4.3, whose classic queues have no consumer timeout.
+*/}}
 {{- define "rabbitmq-workers.facts.version" -}}
   {{- $tag := .Values.broker.image.tag | default .Chart.AppVersion -}}
   {{- $versionInTag := regexFind `^v?[0-9]+\.[0-9]+(\.[0-9]+)?` $tag -}}
   {{- $_ := set .facts "version" (.Values.broker.upgradeGuard.version | default $versionInTag) -}}
+  {{- $_ := set .facts "isBefore43" (and .facts.version (semverCompare "<4.3.0-0" .facts.version)) -}}
 {{- end -}}
 
 {{/*

@@ -134,8 +134,7 @@ data:
     RabbitMQ 4.3 renamed this setting, and silently ignores the old name. The new name would keep an
     older broker from starting.
     */}}
-    {{- $isOld := and $.facts.version (semverCompare "<4.3.0-0" $.facts.version) }}
-    {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
+    {{ if $.facts.isBefore43 }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
 
   {{- /* Always render both files. Otherwise, Helm 3 keeps the bad file of a failed upgrade in the next upgrade. */}}

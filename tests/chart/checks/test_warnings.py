@@ -215,6 +215,20 @@ def test_long_job_that_may_fit_the_consumer_timeout_gets_no_warning(
     assert warnings(render_with(*SAFE, LONG_JOB, *sets)) == []
 
 
+@pytest.mark.parametrize(("version", "count"), [("4.2.5", 1), ("4.3.0", 0)])
+@pytest.mark.parametrize(
+    "sets",
+    [["queues.test.consumerTimeoutSeconds=2000"], [*OVERRIDING, "policies.all.pattern=^test$"]],
+    ids=" ".join,
+)
+def test_classic_queue_gets_a_warning_about_the_consumer_timeout_only_before_rabbitmq_4_3(
+    render_with: Render, sets: list[str], version: str, count: int
+) -> None:
+    classic = f"queues.test.type=classic,broker.image.tag={version}-management"
+    found = warnings(render_with(*SAFE, LONG_JOB, classic, *sets))
+    assert len([text for text in found if re.search("consumer-?timeout", text, re.I)]) == count
+
+
 @pytest.mark.parametrize(
     ("exposed", "advice"),
     [(INGRESS, "backend-protocol: HTTPS"), (ROUTE, "BackendTLSPolicy")],
