@@ -188,5 +188,5 @@ def test_source_that_ends_in_a_deployment_is_published_once(shop: Shop, batch_va
     exec_words = ("exec", pod, "--container=batch", "--", "workers", "produce", "shop:rows", "rows")
     assert f'"confirmed": {ROWS}' in shop.kubectl(*exec_words)
     assert set(batches.take_ids(shop).values()) == {2}
-    (status,) = (each for each in Watch(shop.target).statuses() if each.component == "batch")
+    (status,) = (each for each in Watch(shop.target).statuses() if each.name == pod)
     assert (status.ready, status.restarts) == (True, 0)
