@@ -80,3 +80,25 @@ def test_diff_hides_the_signature_in_a_url(query: str, is_shown: bool) -> None:
     files = {"values.yaml": f"url: {url}", "templates/a.yaml": CONFIG_MAP % url}
 
     assert ("fish" in report(Path("diff"), files)) is is_shown
+
+
+@pytest.mark.parametrize(
+    ("key", "shown"),
+    [
+        ("password:fish1", "password:(hidden)"),
+        ("token=a.fish1", "token=(hidden)"),
+        ("tag:fish1", "tag:fish1"),
+    ],
+)
+def test_key_that_has_swallowed_a_secret_is_cut_in_a_finding(
+    chartproof: Run, key: str, shown: str
+) -> None:
+    values = f"proxy: {{enabled: true, {key}}}"
+    template = CONFIG_MAP % "x{{ .Values.proxy.enabled }}"
+    files = {"values.yaml": "proxy: {enabled: false}", "templates/a.yaml": template}
+    write(Path("chart"), {**files, "values-prod.yaml": values})
+
+    out = chartproof("lint", "chart", "--output=sarif").out
+
+    assert f"proxy.{shown} is set" in out
+    assert ("fish" in out) is ("fish" in shown)

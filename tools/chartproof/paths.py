@@ -4,6 +4,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from chartproof.secret_names import hide_secret_in_key
+
 FieldPath = tuple[str | int, ...]
 """The location of a field: keys, list indices or item names, starting at the root."""
 
@@ -111,5 +113,6 @@ def format_path(path: FieldPath) -> str:
 
 
 def _format_step(step: str | int) -> str:
-    is_plain = type(step) is str and "." not in step and "/" not in step
-    return f".{step}" if is_plain else f"[{step}]"
+    text = hide_secret_in_key(str(step))
+    is_plain = type(step) is str and "." not in text and "/" not in text
+    return f".{text}" if is_plain else f"[{text}]"

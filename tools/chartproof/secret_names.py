@@ -20,6 +20,7 @@ _NAMES_A_SECRET = re.compile(
     rf"""(?:{SECRET_NAME}|stringData)["']?\s*[:=]|\bname:.*{SECRET_NAME}["']?\s*(?:,|$)""",
     re.IGNORECASE,
 )
+_VALUE_IN_KEY = re.compile(rf"({SECRET_NAME}[:=]).+", re.IGNORECASE)
 _KEY = re.compile(r"""[\s-]*(?:["']?[\w./-]+["']?: )?""")
 _INDENTATION = re.compile(r"\s*(?:-(?=\s))?")
 
@@ -35,6 +36,11 @@ def hide_secret(lines: Sequence[str], index: int) -> str:
     key = _KEY.match(line)
     is_secret = is_named_above or _NAMES_A_SECRET.search(line)
     return f"{key[0]}{_HIDDEN}" if key and is_secret else line
+
+
+def hide_secret_in_key(key: str) -> str:
+    """Return a key without a secret that it has swallowed: YAML reads `{token:abc}` as one key."""
+    return _VALUE_IN_KEY.sub(rf"\1{_HIDDEN}", key) if ":" in key or "=" in key else key
 
 
 def _parents(lines: Sequence[str], index: int) -> Iterator[str]:
