@@ -73,3 +73,16 @@ def test_secrets_are_masked_if_git_encrypts_a_file_of_the_chart(
 
     assert chartproof("test", "chart", "--update").code == 0
     assert ("<masked>" in stored(), "fish" in stored()) == (is_masked, not is_masked)
+
+
+def test_decrypted_file_is_never_packaged(chartproof: Run) -> None:
+    write(CHART, {"live.yaml": "a: fish", ".gitattributes": ENCRYPT.format("live.yaml")})
+
+    code, _, err = chartproof("package", "chart", "--allow-dirty", "-d", "dist")
+
+    assert code == 2
+    assert "live.yaml" in err
+    assert not Path("dist").exists()
+
+    write(CHART, {".helmignore": "/live.yaml"})
+    assert chartproof("package", "chart", "--allow-dirty", "-d", "dist").code == 0

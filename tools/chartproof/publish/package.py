@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.source.inputs import find_inputs
+from chartproof.encryption import find_decrypted
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
@@ -69,6 +70,7 @@ def package(
         )
 
     _check_dependencies(loaded)
+    _check_no_decrypted_files(loaded)
     if not allow_dirty:
         _check_committed(chart)
 
@@ -118,6 +120,15 @@ def _check_dependencies(chart: Chart) -> None:
         raise InputError(
             f"{chart.path}: charts/ lacks {', '.join(missing)}, which Chart.yaml requires;"
             f" run: helm dependency build {shlex.quote(str(chart.path))}"
+        )
+
+
+def _check_no_decrypted_files(chart: Chart) -> None:
+    """Raise InputError if the archive would hold in plain text what the repository encrypts."""
+    for file in find_decrypted([chart.locate(name) for name in chart.contents]):
+        raise InputError(
+            f"{file}: the repository keeps this file encrypted, but everyone could read it in the"
+            " archive. List it in .helmignore, or move it out of the chart's folder"
         )
 
 
