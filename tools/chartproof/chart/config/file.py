@@ -249,6 +249,7 @@ def _describe_missing_values(name: str, known: Collection[str], base: Case) -> s
         hint = f". Or did you mean {near}?" if near else ""
         return (
             f"has no values. Add the file values-{name}.yaml, or remove this entry{hint}\n"
+            "If you renamed the file, rename the entry too, so that `diff` still compares it.\n"
             "The file may be empty, but not encrypted, excluded or ignored by git."
         )
 

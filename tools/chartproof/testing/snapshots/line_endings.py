@@ -13,7 +13,7 @@ from chartproof.testing.snapshots.downloads import folder_of
 
 _CURE = (
     "To get LF on every system, add the line `* text=auto eol=lf` to .gitattributes,\n"
-    "run `git add --renormalize .` and commit."
+    "run `git add .gitattributes` and `git add --renormalize .`, and commit."
 )
 _ADVICE = {
     b"\n": (
