@@ -409,7 +409,7 @@ def test_removed_and_new_environment_are_not_compared_in_every_format(diff: Run)
 
 
 @pytest.mark.parametrize("settings", ["", "cases: {NAME: {release: shop, namespace: shop}}"])
-@pytest.mark.parametrize("selection", [[], ["--case=live"]])
+@pytest.mark.parametrize("selection", [[], ["--case=live"], ["--case=prod"]])
 @pytest.mark.parametrize(("values", "code"), [("uploads: ''", 1), ("replicas: 3", 0)])
 def test_renamed_environment_is_compared_with_its_old_self(
     diff: Run, settings: str, selection: list[str], values: str, code: int
@@ -440,6 +440,27 @@ def test_environments_that_are_renamed_together_each_find_their_old_self(diff: R
     assert code == 0
     assert compared["renamed"] == {"test": "dev", "live": "prod"}
     assert [entry["case"] for entry in compared["notCompared"]] == ["demo"]
+
+
+@pytest.mark.parametrize("has_dev", [False, True])
+@pytest.mark.parametrize(("size", "code"), [("50Gi", 0), ("1Gi", 1)])
+def test_values_yaml_that_becomes_an_environment_is_compared_with_its_old_self(
+    diff: Run, has_dev: bool, size: str, code: int
+) -> None:
+    Path("shop/values-prod.yaml").unlink()
+    Path("shop/values-dev.yaml").unlink()
+    write(Path("shop"), {"values.yaml": "{database: store, size: 50Gi}"})
+    if has_dev:
+        write(Path("shop"), {"values-dev.yaml": "{database: dev, size: 1Gi}"})
+    commit(HERE)
+    Path("shop/values.yaml").unlink()
+    set_prod(database="store", size=size)
+
+    ended = diff()
+
+    assert ended.code == code
+    assert "storage is deleted" not in ended.out
+    assert "not compared" not in ended.out
 
 
 def deploy_values_alone(before: str, after: str, dev: str) -> None:

@@ -1,6 +1,6 @@
 """The cases that both charts are rendered with."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NamedTuple
@@ -77,15 +77,14 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
 
     # A packaged chart doesn't say which values were deployed with it.
     has_folders = all(chart.source or chart.download for chart in (old, new))
-    if has_folders:
-        old_names = [case.name for case in earlier]
-        removed, added = _only_in(old_cases, new_cases, new), _only_in(new_cases, old_names, old)
-        for name, old_name in find_renames(removed, added).items():
-            old_cases[name] = old_cases.pop(old_name)
+    renames = _renamed_environments(old, new) if has_folders else {}
+    new_names = {case.name: name for name, case in renames.items()}
+    old_cases = {name: case for name, case in old_cases.items() if name not in new_names} | renames
 
     if selection.names:
         known = {**old_cases, **new_cases}
-        for name in selection.names:
+        chosen = list(dict.fromkeys(new_names.get(name, name) for name in selection.names))
+        for name in chosen:
             if name not in known:
                 suggestion = nearest(name, known)
                 hint = (
@@ -94,7 +93,6 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
                     else f": {', '.join(sorted(known))}"
                 )
                 raise InputError(f"--case: neither chart has a case {name!r}{hint}")
-        chosen = list(selection.names)
     elif selection.files or selection.sets:
         base = base_case(new.path, "given values") if new.download else Case("given values")
         given = base.with_values(selection.files, selection.sets)
@@ -132,19 +130,36 @@ def _is_deployed(case: Case) -> bool:
     return case.is_environment and not is_in_ci and case.expected_failure is None
 
 
-def _only_in(cases: Mapping[str, Case], others: Collection[str], other: Chart) -> list[Case]:
-    """Return the environments whose name is not among the `others` of the `other` chart.
+def _renamed_environments(old: Chart, new: Chart) -> dict[str, Case]:
+    """Return the old case of each environment that now has another name, by its new name."""
+    removed, added = _only_in(old, new), _only_in(new, old)
+
+    # Somebody may have deployed values.yaml alone, although environments stood beside it.
+    has_lost_values = old.download and _has_values_file(old) and not _has_values_file(new)
+    if has_lost_values and all(case.home for case in removed):
+        alone = base_case(old.path, "values.yaml")
+        if is_readable(alone) and environments_of(new.path).may_deploy_values_alone():
+            removed.append(alone)
+    return find_renames(removed, added)
+
+
+def _only_in(chart: Chart, other: Chart) -> list[Case]:
+    """Return the environments of `chart` whose name the `other` chart lacks.
 
     A folder's values.yaml is an environment while it has no others. That can begin or end without
     a rename, so values.yaml counts only if the other folder has no such file.
     """
-    shares_values = (other.path / "values.yaml").exists()
+    others = {case.name for case in other.checked_cases}
     return [
         case
-        for name, case in cases.items()
-        if name not in others and _is_deployed(case) and is_readable(case)
-        if case.home or not shares_values
+        for case in chart.checked_cases
+        if case.name not in others and _is_deployed(case) and is_readable(case)
+        if case.home or not _has_values_file(other)
     ]
+
+
+def _has_values_file(chart: Chart) -> bool:
+    return (chart.path / "values.yaml").exists()
 
 
 def _why_not_an_upgrade(old: Case | None, new: Case | None) -> str | None:

@@ -9,19 +9,19 @@ from chartproof.chart.config.cases import Case
 from chartproof.paths import leaves
 
 
-def find_renames(removed: Sequence[Case], added: Sequence[Case]) -> dict[str, str]:
-    """Return the old name of each added environment that takes over from a removed one.
+def find_renames(removed: Sequence[Case], added: Sequence[Case]) -> dict[str, Case]:
+    """Return the removed environment that each added one takes over from, by the new name.
 
     Helm upgrades whatever has the same release name and namespace. If several environments share
     those, such as environments in different clusters, the most similar ones belong together.
     """
     candidates = [(old, new) for old, new in product(removed, added) if is_same_release(old, new)]
 
-    old_names: dict[str, str] = {}
+    renames: dict[str, Case] = {}
     for old, new in sorted(candidates, key=lambda pair: _similarity(*pair), reverse=True):
-        if new.name not in old_names and old.name not in old_names.values():
-            old_names[new.name] = old.name
-    return old_names
+        if new.name not in renames and old not in renames.values():
+            renames[new.name] = old
+    return renames
 
 
 def is_same_release(old: Case, new: Case) -> bool:

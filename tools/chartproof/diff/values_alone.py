@@ -36,6 +36,8 @@ def values_alone(old: Chart, new: Chart, environments: Sequence[CasePair]) -> Ca
     values = before.values, after.values
     if any((pair.old.values, pair.new.values) == values for pair in environments):
         return None
+    if any(it.old.files == before.files and it.old.name != it.new.name for it in environments):
+        return None  # values.yaml was renamed to an environment's file.
     return CasePair(replace(before, options=after.options), after, is_environment=True)
 
 
