@@ -40,6 +40,7 @@ kind: HorizontalPodAutoscaler
 metadata: {name: web}
 spec: {scaleTargetRef: {kind: Deployment, name: {{ .Release.Name }}-web}}
 """
+WAITING_DEPLOYMENT = when(".Values.acceptsLicense", "apiVersion: apps/v1\nkind: Deployment")
 
 
 def pod_that_reads(kind: str, name: str) -> str:
@@ -147,12 +148,21 @@ def test_missing_pods_are_an_error_only_if_the_chart_renders_some(
     assert finding.severity == severity
 
 
-@pytest.mark.parametrize(("label", "severity"), [("postgres", "warning"), ("wbe", "error")])
-def test_pod_of_a_subchart_makes_an_error_only_if_its_label_looks_misspelled(
-    tmp_path: Path, label: str, severity: str
+@pytest.mark.parametrize(
+    ("own_pods", "label", "severity"),
+    [
+        (WAITING_DEPLOYMENT, "postgres", "warning"),
+        (WAITING_DEPLOYMENT, "wbe", "error"),
+        ("", "postgres", "error"),
+    ],
+    ids=["waits for a value", "misspelled", "wrapper chart"],
+)
+def test_service_that_misses_the_pods_of_a_subchart_is_an_error_unless_its_own_may_come(
+    tmp_path: Path, own_pods: str, label: str, severity: str
 ) -> None:
     files = {
         "templates/service.yaml": SERVICE,
+        "templates/deployment.yaml": own_pods,
         "charts/db/Chart.yaml": CHART_YAML.replace("shop", "db"),
         "charts/db/templates/pod.yaml": pod_with(f"labels: {{app: {label}}}"),
     }

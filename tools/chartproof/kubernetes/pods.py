@@ -19,6 +19,8 @@ TEMPLATE: dict[str, FieldPath] = {
         ("spec", "template"),
     ),
 }
+_WORKLOAD_KIND = re.compile(r"^kind:.*(Deployment|StatefulSet|DaemonSet|\{\{)", re.MULTILINE)
+"""The line of a template that renders a workload, or whose values choose the kind."""
 HANDLERS = (
     ("startupProbe",),
     ("livenessProbe",),
@@ -108,14 +110,20 @@ def pods_in(release: Release, namespace: str) -> list[Pod]:
     return [pod for pod in pods(release) if pod.owner.namespace == namespace]
 
 
-def chart_runs_pods(release: Release, manifest: Manifest) -> bool:
-    """Return whether the chart or subchart of an object renders any pod, apart from hooks.
+def may_await_pods(release: Release, manifest: Manifest) -> bool:
+    """Return whether the chart of an object may render no pod only until its user sets a value.
 
-    Some charts render none until their user sets a value, for example to accept a license.
+    For example, the user may have to accept a license. Hooks don't count as pods. If the chart has
+    no template for a workload, as is usual for a wrapper chart, the release's other pods count.
     """
-    templates = manifest.source.partition("/templates/")[0] + "/templates/"
-    owners = (pod.owner for pod in pods(release))
-    return any(owner.source.startswith(templates) and not owner.is_hook for owner in owners)
+    folder = manifest.source.partition("/templates/")[0] + "/templates/"
+    sources = [pod.owner.source for pod in pods(release) if not pod.owner.is_hook]
+    if any(source.startswith(folder) for source in sources):
+        return False
+
+    stored = release.chart.stored(manifest.source).partition("/templates/")[0] + "/templates/"
+    own = (text for name, text in release.chart.templates.items() if name.startswith(stored))
+    return not sources or any(map(_WORKLOAD_KIND.search, own))
 
 
 def unmatched(selector: Mapping[str, Any], labels: Mapping[str, Any]) -> list[str]:

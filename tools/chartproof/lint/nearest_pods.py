@@ -8,7 +8,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.operators import operator_resource_for
-from chartproof.kubernetes.pods import chart_runs_pods, pods_in
+from chartproof.kubernetes.pods import may_await_pods, pods_in
 from chartproof.kubernetes.rbac import may_create_pods
 from chartproof.lint.findings import Severity
 from chartproof.paths import fields
@@ -61,7 +61,7 @@ def nearest_miss(release: Release, owner: Manifest, selector: Mapping[str, Any])
 
 def missing_pods_severity(release: Release, owner: Manifest) -> Severity:
     """Rate an object whose pods are missing. A chart without any pod may be waiting for a value."""
-    return Severity.ERROR if chart_runs_pods(release, owner) else Severity.WARNING
+    return Severity.WARNING if may_await_pods(release, owner) else Severity.ERROR
 
 
 def _operator_miss(
