@@ -4,9 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from chartproof.chart.config.file import all_cases
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.render import render
 from chartproof.lint.rules import RULES
+from chartproof.lint.run import lint
 from tests.support.command_line import Run
 from tests.support.inline import CHART_YAML, found_in, write_chart
 from tests.support.inline_templates import pod, when
@@ -185,3 +187,36 @@ def test_chart_that_waits_for_a_licence_fails_only_if_its_pods_would_not_match(
     write_chart(tmp_path, files)
 
     assert chartproof("lint", tmp_path).code == code
+
+
+@pytest.mark.parametrize(
+    ("name", "found"), [("auth", ["warning"]), ("{{ .Values.secret.name }}", [])]
+)
+def test_fixed_name_is_a_warning_if_a_value_renames_only_the_secret_itself(
+    tmp_path: Path, name: str, found: list[str]
+) -> None:
+    secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: {{ .Values.secret.name }}\n"
+    files = {
+        "values.yaml": "secret: {create: true, name: auth}",
+        "templates/secret.yaml": when(".Values.secret.create", secret),
+        "templates/pod.yaml": pod_that_reads("Secret", name),
+    }
+
+    findings = lint(write_chart(tmp_path, files), all_cases(tmp_path))
+
+    assert [finding.severity for finding in findings if finding.rule == REFERENCES] == found
+
+
+@pytest.mark.parametrize("is_on", ["true", "false"])
+def test_secret_behind_a_switch_is_one_note_and_its_waiver_stays_in_use(
+    chartproof: Run, tmp_path: Path, is_on: str
+) -> None:
+    template = when(".Values.pro", pod_that_reads("Secret", "license"))
+    write_chart(tmp_path, {"values.yaml": f"pro: {is_on}", "templates/pod.yaml": template})
+    out = chartproof("lint", tmp_path, "--all").out
+    assert out.count("note: the chart renders no Secret 'license'") == 1
+
+    waiver = f"waivers: [{{rule: {REFERENCES}, reason: users create it}}]"
+    (tmp_path / "chartproof.yaml").write_text(waiver)
+
+    assert chartproof("lint", tmp_path, "--strict").code == 0

@@ -27,7 +27,7 @@ from chartproof.chart.rendering.template_errors import missing_template
 from chartproof.errors import ChartproofError, InputError, Place, ProblemKind
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
-from chartproof.lint.findings import Finding, Severity, without_notes
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.synthetic.made_up import (
     MISSING_OBJECT_RULES,
@@ -104,7 +104,7 @@ def check_generated(
             templates |= _templates(result)
 
     search = generate(chart, [case for case, _ in outcomes], reach)
-    reported = {key for finding in without_notes(known) for key in _keys(finding)}
+    reported = {key for finding in known for key in _keys(finding)}
     findings = [
         *_crashes(search, reported),
         *_rule_findings(search, reported, templates),
@@ -219,9 +219,17 @@ def _rule_findings(search: Search, reported: set[_Key], templates: set[str]) -> 
 
 def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
     for finding in rule.findings(release):
-        is_note = finding.severity is Severity.NOTE
-        if not is_note and not lacks_input(release.chart, release.values, finding):
+        is_wanted = finding.severity is not Severity.NOTE or _is_missing_secret(finding)
+        if is_wanted and not lacks_input(release.chart, release.values, finding):
             yield finding
+
+
+def _is_missing_secret(finding: Finding) -> bool:
+    """Return whether a finding is about a Secret that the chart needs, but doesn't render.
+
+    Generated cases report no other note. This one becomes a warning if a value renamed the Secret.
+    """
+    return finding.message.startswith("the chart renders no Secret ")
 
 
 def _needs_companion_value(finding: Finding, changes: Changes) -> bool:
@@ -292,6 +300,9 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
         return None
 
     finding = replace(finding, cases=(case.name,))
+    if finding.severity is Severity.NOTE and all(it.kind is not Kind.RENAME for it in smallest):
+        return finding
+
     has_only_required_values = search.needed and not smallest
     if has_only_required_values and not holds_made_up_value(search.chart, finding, search.needed):
         return finding
@@ -325,14 +336,16 @@ def _keys(finding: Finding) -> set[_Key]:
     """Return the keys of a finding. Two findings that share a key are the same problem.
 
     One key has the template's line, and one has the exact field. Under other values, the same
-    problem may move to another line or to another list item.
+    problem may move to another line or to another list item. A note never shares a key with a
+    warning or an error, so it can't hide one.
     """
+    rule = f"{finding.rule} note" if finding.severity is Severity.NOTE else finding.rule
     is_duplicate = finding.rule == "yaml-key-is-unique" and finding.path
     if is_duplicate and (sample := MARKER.search(str(finding.path[-1]))):
-        return {(finding.rule, sample[0], "")}  # One helper may repeat it in many objects.
+        return {(rule, sample[0], "")}  # One helper may repeat it in many objects.
     if not finding.template:
-        return {(finding.rule, finding.message, "")}
+        return {(rule, finding.message, "")}
 
-    by_line = finding.rule, finding.place, re.sub(r"\[[^\]]*\]", "", finding.field)
-    by_field = finding.rule, Place(finding.place.file), finding.field
+    by_line = rule, finding.place, re.sub(r"\[[^\]]*\]", "", finding.field)
+    by_field = rule, Place(finding.place.file), finding.field
     return {by_line, by_field} if finding.field else {by_line}
