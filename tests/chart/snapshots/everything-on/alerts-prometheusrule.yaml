@@ -225,11 +225,12 @@ spec:
             team: orders
         - alert: RabbitMQMessagesStuck
           annotations:
-            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
-            max by (vhost, queue) (
+            max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{namespace="default",service="orders-reconciler"}) > 0
+            or on (vhost, queue) max by (vhost, queue) (
               rabbitmq_detailed_queue_messages{job="rabbitmq",queue!~"orders\\.new"}
               - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"}
               - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"}

@@ -57,11 +57,12 @@ spec:
             severity: warning
         - alert: RabbitMQMessagesStuck
           annotations:
-            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
-            max by (vhost, queue) (
+            max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0
+            or on (vhost, queue) max by (vhost, queue) (
               rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~""}
               - rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
               - rabbitmq_reconciler_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
