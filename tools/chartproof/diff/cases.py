@@ -126,7 +126,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
 
 def _is_deployed(case: Case) -> bool:
     """Return whether a case is an environment that isn't only a test."""
-    is_in_ci = case.home is not None and case.home.match("ci/*-[vV]alues.*")
+    is_in_ci = case.home is not None and Path(str(case.home).lower()).match("ci/*-values.*")
     return case.is_environment and not is_in_ci and case.expected_failure is None
 
 
