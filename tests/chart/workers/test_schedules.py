@@ -129,7 +129,7 @@ def test_tick_keeps_the_variables_that_its_own_variables_and_mounts_refer_to(
 
     for container in (*spec["initContainers"], *spec["containers"]):
         names = {each["name"] for each in container["env"]}
-        assert names & consumer["env"].keys() == needed.keys()
+        assert names.intersection(consumer["env"]) == needed.keys()
         assert "envFrom" not in container
 
 
