@@ -30,6 +30,9 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         "Chartproof.YAML",
         "chart-proof.yml",
         "chartprof.yaml",
+        "chartporof.yaml",
+        "chartproofs.yaml",
+        "chartproof.ymal",
         "chartproof.yaml.txt",
     ],
 )
@@ -61,6 +64,15 @@ def test_file_of_another_tool_is_left_alone(chartproof: Run, name: str) -> None:
     write(CHART, {name: "jobs: {}"})
 
     assert chartproof("test", CHART, "--update").code == 0
+
+
+@pytest.mark.parametrize(
+    "name", ["chart-prod.yaml", "charts-prod.yml", "chart-proxy.yaml", "chartproof-pipeline.yaml"]
+)
+def test_name_with_other_words_is_left_alone(chartproof: Run, name: str) -> None:
+    write(Path(), {name: "jobs: {}"})
+
+    assert "reads only" not in chartproof("lint", CHART, "--quick").err
 
 
 def test_diff_accepts_the_commit_that_corrects_the_name(chartproof: Run) -> None:

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from chartproof.errors import InputError, is_typo
+from chartproof.errors import InputError
 from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
 
-_YAML_NAME = re.compile(r"(?P<stem>.+?)(?:\.ya?ml)+(?:\.txt)?")
+_YAML_NAME = re.compile(r"(?P<stem>.+?)(?:\.y[aml]{2,3})+(?:\.txt)?")
 """Windows hides suffixes, so its users save files such as `a.yaml.yaml` and `a.yaml.txt`."""
 
 
@@ -50,5 +50,17 @@ def _resembles(name: str, expected_stem: str) -> bool:
 
     found, expected = (re.sub(r"[-_. ]", "", stem) for stem in (match["stem"], expected_stem))
     if expected in found:  # A longer name, such as values-a.yaml, is meant to differ.
-        return found == expected
-    return is_typo(f"{found}.yaml", [f"{expected}.yaml"])
+        return found in (expected, f"{expected}s")
+    return _is_one_slip_apart(found, expected)
+
+
+def _is_one_slip_apart(found: str, expected: str) -> bool:
+    """Return whether one letter is added, missing, wrong, or swapped with the next.
+
+    Two slips would already turn chartproof into chart-prod, and values into volumes.
+    """
+    start = len(os.path.commonprefix([found, expected]))
+    found, expected = found[start:], expected[start:]
+
+    swapped = found[1:2] + found[:1] + found[2:]
+    return expected in (found[1:], swapped) or expected[1:] in (found, found[1:])
