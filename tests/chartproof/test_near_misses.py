@@ -107,6 +107,8 @@ def test_case_with_another_spelling_of_the_suffix_is_tested(chartproof: Run, nam
     [
         ("environments: {exclude: [ci/ha-values.yml]}", ["default"]),
         ("cases: {big: {values: ci/ha-values.yml}}", ["big", "default"]),
+        ("environments: {values: ci/ha-values.yml}", ["default"]),
+        ("environments: {files: ci/*.yml}", ["default", "ha-values"]),
     ],
 )
 def test_yml_file_that_settings_name_is_no_case_of_its_own(

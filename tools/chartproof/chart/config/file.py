@@ -113,12 +113,16 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
     file, fields = folder / SETTINGS_FILE, sections(folder)
     base = base_case(folder)
     entries = fields["cases"].entries() if "cases" in fields else {}
-    environments, shared = environments_of(folder), base
+    environments = environments_of(folder)
+    shared = base if published_chart(folder) else environments.shared_case(base)
     named_files = [folder / it for node in entries.values() for it in _values_files(node)]
 
     def has_other_use(file: Path) -> bool:
-        is_excluded = environments.is_excluded(file.relative_to(folder).as_posix())
-        return is_excluded or file in named_files
+        return (
+            file in (*named_files, *shared.files)
+            or environments.is_excluded(file.relative_to(folder).as_posix())
+            or environments.matches_any([folder.resolve() / file.relative_to(folder)])
+        )
 
     known = {
         name: replace(base, name=name, files=(*base.files, *case.files), home=case.home)
@@ -127,7 +131,6 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
 
     declared_files = [file for case in known.values() for file in case.files]
     if not published_chart(folder):
-        shared = environments.shared_case(base)
         # Naming a file turns it into an ordinary case, whose Secrets aren't masked.
         declared_files += named_files
 
