@@ -86,3 +86,36 @@ def test_decrypted_file_is_never_packaged(chartproof: Run) -> None:
 
     write(CHART, {".helmignore": "/live.yaml"})
     assert chartproof("package", "chart", "--allow-dirty", "-d", "dist").code == 0
+
+
+@pytest.mark.parametrize(
+    ("notes", "ignored", "is_masked"),
+    [
+        ("", "", False),
+        ("{{ .Files.Get `live.yaml` | len }}", "", True),
+        ("{{ .Files.Get `live.yaml` | len }}", "live.yaml", False),
+    ],
+)
+def test_other_encrypted_file_masks_secrets_only_if_a_template_may_read_it(
+    chartproof: Run, notes: str, ignored: str, is_masked: bool
+) -> None:
+    write(CHART, {"live.yaml": "a: fish", "templates/NOTES.txt": notes, ".helmignore": ignored})
+    write(CHART, {".gitattributes": ENCRYPT.format("live.yaml")})
+
+    assert chartproof("test", "chart", "--update").code == 0
+    assert ("<masked>" in stored()) is is_masked
+
+
+def test_secrets_are_masked_if_git_encrypts_the_values_of_a_dependency(chartproof: Run) -> None:
+    dependency = "{name: db, version: 1.0.0, repository: 'file://../db'}"
+    write(CHART, {"Chart.yaml": f"{CHART_YAML}\ndependencies: [{dependency}]"})
+    files = {
+        "Chart.yaml": "{apiVersion: v2, name: db, version: 1.0.0}",
+        "values.yaml": "a: fish",
+        "templates/a.yaml": FILES["templates/a.yaml"].replace("name: a", "name: db"),
+        ".gitattributes": ENCRYPT.format("values.yaml"),
+    }
+    write(Path("db"), files)
+
+    assert chartproof("test", "chart", "--update").code == 0
+    assert "fish" not in stored()

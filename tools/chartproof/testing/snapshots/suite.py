@@ -14,12 +14,11 @@ from pathlib import Path
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import all_cases, environments_of
+from chartproof.chart.config.file import all_cases
 from chartproof.chart.config.unused_files import unused_in_ci
 from chartproof.chart.rendering.masks import with_secrets_masked
 from chartproof.chart.rendering.pinning import FIXED, Draw
-from chartproof.chart.source.loader import Listing, would_load
-from chartproof.encryption import find_decrypted
+from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
 from chartproof.testing.snapshots import files
@@ -29,6 +28,7 @@ from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.line_endings import other_checkouts
 from chartproof.testing.snapshots.location import read_pins
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
+from chartproof.testing.snapshots.real_secrets import may_render_real_secrets
 from chartproof.testing.snapshots.report import Change, Result
 from chartproof.testing.snapshots.texts import render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
@@ -55,8 +55,7 @@ class Suite:
         self.snapshots = snapshots
         self._start = start
 
-        has_real_secrets = _has_decrypted_files(folder)
-        cases = [with_secrets_masked(case, always=has_real_secrets) for case in all_cases(folder)]
+        cases = all_cases(folder)
         self.cases = {case.name: case for case in cases if case.home}
         self.defaults_name = DEFAULT
         if defaults := next((case for case in cases if not case.home), None):
@@ -76,7 +75,8 @@ class Suite:
     def prerender(self, names: Sequence[str]) -> None:
         """Render cases in parallel. `check` reports any error."""
         with suppress(ChartproofError):
-            _ = self._chart, self._downloads  # Load these now, or each thread would load them.
+            # Load these now, or each thread would load them.
+            _ = self._chart, self._downloads, self._masked_cases
             parallel_map(self._try_render, names)
 
     def check_masks(self, names: Collection[str]) -> list[Result]:
@@ -140,7 +140,7 @@ class Suite:
 
         changes = [Change("no longer rendered", (file,), file) for file in unused]
         if new:
-            changes += explain(self._chart, self.cases[name], approved, new, self._start)
+            changes += explain(self._chart, self._masked_cases[name], approved, new, self._start)
 
         for other, advice in self._render_other_checkouts(name) if new.keys() & approved else ():
             remaining = _differing(other, approved)
@@ -188,6 +188,12 @@ class Suite:
         return with_pinned_version(chart) if self._pins.version else chart
 
     @cached_property
+    def _masked_cases(self) -> dict[str, Case]:
+        """The cases as they are rendered: with a mask for Secrets that may be real."""
+        always = may_render_real_secrets(self._chart)
+        return {name: with_secrets_masked(case, always=always) for name, case in self.cases.items()}
+
+    @cached_property
     def _downloads(self) -> Downloads | None:
         return Downloads.find(self._chart, pins_version=self._pins.version)
 
@@ -206,7 +212,7 @@ class Suite:
     def _check_not_random(self, name: str) -> None:
         """Raise ChartproofError if two renders of a case differ. The message suggests masks."""
         draw = self._fixed_draw(name)
-        if masks := random_fields(self._chart, self.cases[name], draw):
+        if masks := random_fields(self._chart, self._masked_cases[name], draw):
             lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
             raise ChartproofError("\n".join(lines if draw else [*lines, _PIN_RANDOM]))
 
@@ -219,7 +225,7 @@ class Suite:
     def _render_with(self, chart: Chart, name: str) -> Texts:
         app_version = chart.metadata.get("appVersion", "") if self._pins.version else ""
         draw = self._fixed_draw(name)
-        return render_case(chart, self.cases[name], app_version, draw, self._downloads)
+        return render_case(chart, self._masked_cases[name], app_version, draw, self._downloads)
 
     @cached_property
     def _other_checkouts(self) -> list[tuple[Chart, str]]:
@@ -266,14 +272,6 @@ class Suite:
 
 def _differing(rendered: Texts, approved: Mapping[str, bytes]) -> Texts:
     return {file: it for file, it in rendered.items() if approved.get(file) != it.text.encode()}
-
-
-def _has_decrypted_files(folder: Path) -> bool:
-    """Return whether a template may read a file that is stored encrypted, such as values.yaml."""
-    decrypted = find_decrypted([*Listing(folder).readable.values()])
-    if not decrypted:
-        return False
-    return bool({*decrypted} - {file.resolve() for file in environments_of(folder).encrypted()})
 
 
 def _overrides(case: Case, defaults: Case) -> bool:

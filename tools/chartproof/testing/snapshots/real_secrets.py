@@ -1,0 +1,38 @@
+"""Recognizing a chart that may render what its repository stores encrypted."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.config.file import environments_of
+from chartproof.chart.source.loader import Source
+from chartproof.encryption import find_decrypted
+
+_RENDERED = re.compile(r"(?:^|/)(?:templates/|values\.yaml$)")
+"""Matches the files that Helm uses by itself. Only `.Files` gives a template any other file."""
+_FILES_OBJECT = re.compile(r"\bFiles\b")
+
+
+def may_render_real_secrets(chart: Chart) -> bool:
+    """Return whether a template may read a file that is stored encrypted, such as values.yaml."""
+    if chart.download or not chart.source:
+        return False
+
+    names = dict(_names_by_file(chart.source))
+    decrypted = find_decrypted([*names])
+    if any(_RENDERED.search(names[file]) for file in decrypted):
+        return True
+
+    if not (decrypted and {*decrypted} - {*environments_of(chart.path).encrypted()}):
+        return False
+    rendered = (text for name, text in chart.files.items() if _RENDERED.search(name))
+    return any(map(_FILES_OBJECT.search, rendered))
+
+
+def _names_by_file(source: Source) -> Iterator[tuple[Path, str]]:
+    """Yield the files of a chart and of its `file://` dependencies, with their relative names."""
+    for name in source.files:
+        yield source.folder / name, name
+    for dependency in source.dependencies.values():
+        yield from _names_by_file(dependency)
