@@ -4,10 +4,11 @@ import os
 import subprocess
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from chartproof import load_values, yamlio
+from chartproof import isolation, load_values, yamlio
 from chartproof.errors import InputError
 from tests.support.command_line import CHARTPROOF, Run
 from tests.support.files import write
@@ -128,11 +129,23 @@ def test_endless_render_leaves_the_next_chart_checked() -> None:
     write(Path("chart"), {"ci/busy-values.yaml": "loops: true"})
     write(Path("other"), {"Chart.yaml": CHART_YAML, "templates/a.yaml": MAP})
 
-    code, output = run_with_timeout(CHARTPROOF, "test", "--update")
+    code, output = run_with_timeout(CHARTPROOF, "test", "--update", "--jobs=1")
 
     assert code == 1
     assert "chart: case busy: the render didn't end" in output
     assert Path("tests/other/snapshots/default/a-configmap.yaml").exists()
+
+
+def test_ordinary_error_leaves_the_process_to_the_next_chart(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    start_child = Mock(wraps=isolation.Child)
+    monkeypatch.setattr(isolation, "Child", start_child)
+
+    results = dict(isolation.map_charts(Path.read_bytes, [Path("a"), Path("b")], jobs=1))
+
+    assert str(results[Path("b")]) == "b: No such file or directory"
+    assert start_child.call_count == 1
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """Runs work in child processes, so that a chart that crashes Helm doesn't stop the other charts.
 
-Starting a process costs more than testing a chart, so each process is reused until a chart fails.
+Starting a process costs more than testing a chart, so each process is reused until it crashes,
+or abandons a render that exceeds a limit.
 """
 
 import os
@@ -88,6 +89,7 @@ def _call_in_child(
 
     try:
         result = children[thread].call(partial(work, chart))
+        is_busy = children[thread].call(threading.active_count) != 1
     except subprocess.CalledProcessError as crash:
         children.pop(thread).close()
         return ChartproofError(
@@ -95,8 +97,8 @@ def _call_in_child(
             " to see why, run the command for this chart alone"
         )
 
-    if isinstance(result, ChartproofError):
-        children.pop(thread).close()  # It may still be busy with a render that exceeded a limit.
+    if is_busy:
+        children.pop(thread).close()  # Nothing else stops a render that has exceeded a limit.
     return result
 
 
