@@ -11,6 +11,7 @@ from tests.support.files import write
 from tests.support.inline import CHART_YAML
 
 NAMES = ("erlangCookie", "DB_PASS", "dbPass", "pwd", "encryptionKey", "secretKey", "tokens", "sig")
+KEY_MARK = "-----{} PRIVATE KEY-----"
 
 
 @pytest.fixture(autouse=True)
@@ -55,10 +56,18 @@ def test_harmless_name_is_shown_in_a_yaml_error_and_in_diff(chartproof: Run, nam
         "privateKey: |\n  a\nfish",
         "env:\n- name: DB_PASSWORD\n  value: @fish",
         "stringData:\n  a: @fish",
+        f"key: |\n  {KEY_MARK.format('BEGIN')}\nfish1\nfish2\n{KEY_MARK.format('END')}",
+        f"key: [{KEY_MARK.format('BEGIN')} fish {KEY_MARK.format('END')}",
     ],
 )
 def test_yaml_error_in_any_file_hides_a_secret(chartproof: Run, file: str, text: str) -> None:
     assert "fish" not in error_for(chartproof, text, file)
+
+
+def test_line_after_a_private_key_is_shown_in_a_yaml_error(chartproof: Run) -> None:
+    text = f"key: |\n  {KEY_MARK.format('BEGIN')}\n  a\n  {KEY_MARK.format('END')}\nimage: @fish"
+
+    assert "image: @fish" in error_for(chartproof, text)
 
 
 def test_password_that_looks_like_a_tag_is_hidden(chartproof: Run) -> None:

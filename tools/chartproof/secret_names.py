@@ -21,6 +21,8 @@ _NAMES_A_SECRET = re.compile(
     re.IGNORECASE,
 )
 _VALUE_IN_KEY = re.compile(rf"({SECRET_NAME}[:=]).+", re.IGNORECASE)
+_PRIVATE_KEY_MARK = "PRIVATE KEY-----"
+"""Ends the first and the last line of a private key in PEM format."""
 _KEY = re.compile(r"""[\s-]*(?:["']?[\w./-]+["']?: )?""")
 _INDENTATION = re.compile(r"\s*(?:-(?=\s))?")
 
@@ -28,13 +30,16 @@ _INDENTATION = re.compile(r"\s*(?:-(?=\s))?")
 def hide_secret(lines: Sequence[str], index: int) -> str:
     """Return a line of YAML, without its value if that may be a secret. The YAML may be invalid."""
     line = lines[index]
+    if sum(above.count(_PRIVATE_KEY_MARK) for above in lines[:index]) % 2:
+        return _HIDDEN
+
     parents = _parents(lines, index)
     is_named_above = any(map(_NAMES_A_SECRET.search, parents))
     if is_named_above and not line.lstrip().startswith("value:"):
         return _HIDDEN  # Even what looks like a key may be a part of the secret.
 
     key = _KEY.match(line)
-    is_secret = is_named_above or _NAMES_A_SECRET.search(line)
+    is_secret = is_named_above or _NAMES_A_SECRET.search(line) or _PRIVATE_KEY_MARK in line
     return f"{key[0]}{_HIDDEN}" if key and is_secret else line
 
 
