@@ -51,6 +51,17 @@ def test_output_that_fits_succeeds() -> None:
     assert run_on_a_small_disk("render chart", free=1000).returncode == 0
 
 
+def test_render_into_a_closed_pipe_fails_silently() -> None:
+    reader, writer = os.pipe()
+    os.close(reader)
+
+    with os.fdopen(writer, "wb") as pipe:
+        command = [str(CHARTPROOF), "render", "chart"]
+        done = subprocess.run(command, stdout=pipe, stderr=subprocess.PIPE, check=False)
+
+    assert (done.returncode, done.stderr) == (1, b"")
+
+
 def test_snapshot_that_cannot_be_written_is_named_and_leaves_no_file() -> None:
     write(Path("chart"), {"templates/a.yaml": MAP % LONG_TEXT})
 

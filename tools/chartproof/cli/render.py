@@ -43,6 +43,7 @@ def render(
         )
 
     sys.stdout.write(manifests)
+    sys.stdout.flush()  # Typer ends silently if the reader of a pipe has left.
 
 
 def _may_reach_a_job_log() -> bool:
