@@ -2,7 +2,7 @@
 
 It lives outside the package, so that it still runs when a user's file hides a module that the
 package imports, and can name that file. For the same reason it avoids pathlib. It also names a
-dependency whose version breaks the import.
+dependency whose version breaks the import, and makes Helm fail whenever `workers values` does.
 """
 
 import gc
@@ -20,10 +20,56 @@ DEPENDENCIES = (
     "typing_extensions",
     "typing_inspection",
 )
+NOT_VALUES = "\nerror: workers values failed: this line makes Helm stop\n"
+"""Invalid YAML on a line of its own, so that it also spoils values that were cut off."""
 
 
 def main() -> None:
     """Run the command line."""
+    command = next((word for word in sys.argv[1:] if not word.startswith("-")), "")
+
+    # No other command starts with a v, so this includes a mistyped `values`.
+    if command.startswith("v") and not os.isatty(1):
+        _run_for_helm()
+    else:
+        _run()
+
+
+def _run_for_helm() -> None:
+    """Print NOT_VALUES unless the command succeeds. Helm takes an empty pipe for valid values."""
+    to_watcher = _start_watcher()
+    try:
+        _run()
+    except BaseException as error:
+        if not isinstance(error, SystemExit) or error.code:
+            _make_helm_fail()
+        raise
+    finally:
+        os.write(to_watcher, b"ended")
+
+
+def _start_watcher() -> int:
+    """Return a pipe to a process that prints NOT_VALUES if this one dies without writing to it."""
+    reader, writer = os.pipe()
+    if hasattr(os, "fork") and os.fork() == 0:
+        try:
+            os.setsid()  # Outlive a signal to the whole process group, such as that of `timeout`.
+            os.close(writer)
+            if not os.read(reader, 1):
+                _make_helm_fail()
+        finally:
+            os._exit(0)
+    return writer
+
+
+def _make_helm_fail() -> None:
+    try:
+        os.write(1, NOT_VALUES.encode())
+    except OSError:  # The reader has gone, or the disk is full.
+        return
+
+
+def _run() -> None:
     folders = _make_python_path_absolute()
 
     try:

@@ -8,7 +8,10 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
+from _workers_launcher import NOT_VALUES
+from tests.support import program
 from tests.support.worker_process import WORKERS
 
 REPORTS_COLLECTOR = """
@@ -79,3 +82,68 @@ def test_old_dependency_that_breaks_the_import_is_named_with_both_versions(
     [line] = done.stderr.splitlines()
     assert re.match(rf"{package} {version} is installed, but the workers need {package}.=\d", line)
     assert done.returncode == 2
+
+
+APP = """\
+from rabbitmq_workers import App
+
+app = App()
+
+@app.consumer("orders")
+def book(order: dict): ...
+"""
+
+
+@pytest.fixture
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Provide the current folder, with a valid app in shop.py."""
+    (tmp_path / "shop.py").write_text(APP)
+    monkeypatch.chdir(tmp_path)
+    return tmp_path
+
+
+@pytest.mark.parametrize(
+    ("command", "source"),
+    [
+        ("values shop:app --no-cod3", ""),
+        ("values", ""),
+        ("value shop:app", ""),
+        ("--no-code values shop:app", ""),
+        ("values shop:app", "raise SystemExit(0)"),
+        ("values shop:app", "import os; os._exit(0)"),
+        *[
+            ("values shop:app", f"import os, signal; os.kill(os.getpid(), signal.{name})")
+            for name in ("SIGINT", "SIGTERM", "SIGHUP", "SIGKILL")
+        ],
+    ],
+)
+def test_values_that_fails_in_any_way_prints_only_the_line_that_stops_helm(
+    project: Path, command: str, source: str
+) -> None:
+    (project / "shop.py").write_text(APP + source)
+    assert program.run(*command.split()).stdout == NOT_VALUES
+
+
+def test_values_that_cannot_import_the_library_prints_the_line_that_stops_helm(
+    project: Path,
+) -> None:
+    (project / "pika.py").touch()
+    assert launch("values", "shop:app", python_path=project).stdout == NOT_VALUES
+
+
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize("command", ["values shop:app", "values --help", "definitions values:app"])
+def test_success_or_another_command_prints_no_line_that_stops_helm(command: str) -> None:
+    done = program.run(*command.split())
+    assert NOT_VALUES.strip() not in done.stdout
+    assert done.returncode == (0 if command.startswith("values") else 2)
+
+
+@pytest.mark.usefixtures("project")
+def test_values_that_were_cut_off_anywhere_are_invalid_with_the_line_that_stops_helm() -> None:
+    whole = program.run("values", "shop:app").stdout
+    assert yaml.safe_load(whole)["workerDefaults"]["code"]["files"] == {"shop.py": APP}
+
+    for length in range(len(whole)):
+        with pytest.raises(yaml.YAMLError):
+            yaml.safe_load(whole[:length] + NOT_VALUES)

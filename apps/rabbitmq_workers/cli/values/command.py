@@ -24,7 +24,6 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
 
-NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 OR_NO_CODE = "If a custom image already has the code, pass --no-code."
 
 CODE_FOLDER = "/src"
@@ -46,16 +45,6 @@ def values(arguments: argparse.Namespace) -> Exit:
     Keep your own values, such as replicas, in a second file. You can then check whether the saved
     values are up to date: workers values shop:app | diff - shop.yaml
     """
-    try:
-        return _print_values(arguments)
-    except BaseException:
-        # Make Helm fail too: given an empty pipe, it would replace the app with the defaults.
-        if not sys.stdout.isatty():
-            print(NOT_VALUES, flush=True)
-        raise
-
-
-def _print_values(arguments: argparse.Namespace) -> Exit:
     imports = Imports()
     app = inspect_app(arguments.app)
 

@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 import yaml
 
+from _workers_launcher import NOT_VALUES
 from installer import install
 from rabbitmq_workers.cli.values import generate
 from rabbitmq_workers.cli.values.bundle import KIB, collect
-from rabbitmq_workers.cli.values.command import NOT_VALUES
 from rabbitmq_workers.errors import ConfigError
 from tests.support import program
 from tests.support.files import write
@@ -156,7 +156,7 @@ def test_app_that_is_ignored_or_elsewhere_is_an_error(
     (folder.parent / "other").mkdir()
     monkeypatch.chdir(folder.parent / "other")
     elsewhere = program.run("values", "shop:app", PYTHONPATH=folder)
-    assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, f"{NOT_VALUES}\n", 2)
+    assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, NOT_VALUES, 2)
     assert "whether git ignores the file" in ignored.stderr
     assert "Run the command in the folder that contains your code" in elsewhere.stderr
 
