@@ -35,18 +35,18 @@ def test_audit_tracks_messages_with_custom_ids(harness: WorkerHarness) -> None:
     assert consumer.handled == dict.fromkeys(producer.confirmed, 1)
 
 
-def test_sample_consumer_is_the_default_and_logs_the_start_of_any_body(
+def test_sample_consumer_is_the_default_and_takes_only_the_sample_producers_messages(
     harness: WorkerHarness,
 ) -> None:
-    harness.publish(b"\xff" + b"x" * 99_999)
+    harness.publish(b'{"order": 1}')
     [id_] = harness.produce(1)
 
-    consumer = harness.start("run", handler="", count=2)
-    assert consumer.exit_code() == 0
+    consumer = harness.start("run", handler="")
 
-    large, greeting = consumer.find("received")
-    assert (large["body"], large["size"]) == ("\N{REPLACEMENT CHARACTER}" + "x" * 999, 100_000)
+    greeting = consumer.wait_for("received")
     assert (greeting["body"], greeting["id"]) == ("Hello World 1!", id_)
+    assert "`handler`" in consumer.wait_for("dead_lettered")["detail"]
+    assert [body for _, body in harness.fetch(harness.dead)] == [b'{"order": 1}']
 
 
 def test_produced_message_has_default_properties(harness: WorkerHarness) -> None:

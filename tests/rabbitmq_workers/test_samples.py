@@ -7,7 +7,7 @@ from itertools import chain, islice
 
 import pytest
 
-from rabbitmq_workers import Message
+from rabbitmq_workers.testing import MemoryBroker
 from sample_workers.consumer import handle
 from sample_workers.producer import greetings
 
@@ -38,12 +38,22 @@ def test_producer_yields_a_second_of_numbered_greetings_at_a_time(
         pytest.param(b"a" * 1000 + b"b", "a" * 1000, id="long"),
     ],
 )
-def test_consumer_logs_the_start_and_the_size_of_any_body(
+def test_consumer_logs_the_start_and_the_size_of_any_body_in_the_queue_test(
     caplog: pytest.LogCaptureFixture, body: bytes, text: str
 ) -> None:
-    with caplog.at_level(logging.INFO):
-        handle(Message(body))
+    with caplog.at_level(logging.INFO), MemoryBroker({"test": handle}) as broker:
+        broker.publish(body, "test")
 
     (record,) = caplog.records
     assert (record.levelname, record.message) == ("INFO", "received")
     assert (vars(record)["body"], vars(record)["size"]) == (text, len(body))
+
+
+@pytest.mark.parametrize("queue", ["orders", "test.dead", "tests"])
+def test_consumer_of_another_queue_retries_all_but_the_producers_messages(queue: str) -> None:
+    foreign = [b"", b'{"id": 1}', b"Hello World!", b"Hello World 1! Please ship it."]
+    with MemoryBroker({queue: handle}, raise_errors=False) as broker:
+        consumed = broker.deliver(queue, [*foreign, *next(greetings())])
+
+    assert [message.body for message in consumed.acked] == [b"Hello World 1!"]
+    assert [message.body for message in consumed.retried] == foreign
