@@ -28,6 +28,7 @@ from typing_extensions import TypedDict  # pydantic needs this one before Python
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.amqp.encoding import JSON, check_no_form, encode_json
+from rabbitmq_workers.differences import find_difference
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
 from rabbitmq_workers.handlers import (
     HandlerSpec,
@@ -62,16 +63,26 @@ class TaskSpec(HandlerSpec):
     @cached_property
     def signature(self) -> Signature:
         """The function's arguments. Raises ConfigError."""
+        decode = partial(_decode_arguments, self.name, self.decoder)
+        return Signature(dict, decode, takes_message=self._takes_message, takes_arguments=True)
+
+    @cached_property
+    def decoder(self) -> payloads.JsonDecoder:
+        """Reads the arguments that the function knows from a message. Raises ConfigError."""
         fields = {}
-        for parameter in self.sent.parameters.values():
-            annotation = _find_type(self.function, parameter)
-            is_optional = parameter.default is not parameter.empty
-            fields[parameter.name] = NotRequired[annotation] if is_optional else annotation
+        for name, annotation in self.annotations.items():
+            is_optional = self.sent.parameters[name].default is not Parameter.empty
+            fields[name] = NotRequired[annotation] if is_optional else annotation
 
         # mypy accepts only literal fields, and these are known only at run time.
         arguments = TypedDict(f"the parameters of {self.name}", fields)  # type: ignore[misc]
-        decode = partial(_decode_arguments, self.name, payloads.JsonDecoder(arguments))
-        return Signature(dict, decode, takes_message=self._takes_message, takes_arguments=True)
+        return payloads.JsonDecoder(arguments)
+
+    @cached_property
+    def annotations(self) -> dict[str, Any]:
+        """The type of each parameter that a message fills. Raises ConfigError."""
+        parameters = self.sent.parameters
+        return {name: _find_type(self.function, parameters[name]) for name in parameters}
 
     @cached_property
     def sent(self) -> inspect.Signature:
@@ -116,8 +127,8 @@ class TaskSender(Generic[Sent]):
                 worker fills in the defaults.
 
         Raises:
-            TypeError: An argument is unknown, is missing, has the wrong type, or can't be written
-                as JSON. Nothing was sent.
+            TypeError: An argument is unknown, is missing, has the wrong type, can't be written as
+                JSON, or would arrive with another value. Nothing was sent.
             PublishError: The broker didn't confirm the message. See `publish`.
         """
         publish(self._encode(args, kwargs), self._queue, **self._options)
@@ -152,7 +163,7 @@ class TaskSender(Generic[Sent]):
         return TaskSender(self._queue, self._spec, self._options | options)
 
     def _encode(self, args: tuple[object, ...], kwargs: dict[str, object]) -> bytes:
-        """Return the body of a call. Raises TypeError if a worker would refuse it."""
+        """Return the body of a call. Raises TypeError if a worker would refuse or misread it."""
         name = self._spec.name
         try:
             arguments = self._spec.sent.bind(*args, **kwargs).arguments
@@ -160,12 +171,17 @@ class TaskSender(Generic[Sent]):
             expected = ", ".join(self._spec.sent.parameters)
             raise TypeError(f"Can't send the task {name}({expected}): {error}.") from None
 
-        decode: Any = self._spec.signature.decode
+        decode: Any = self._spec.decoder
         try:
             body = _encode_arguments(arguments)
-            decode(Message(body))  # Fail now, instead of in every retry on the worker.
+            received = decode(Message(body))  # Fail now, instead of in every retry on the worker.
         except (BadMessageError, InvalidPayloadError) as error:
             raise TypeError(f"Can't send the task {name!r}. {error}") from None
+
+        for parameter, sent in arguments.items():
+            annotation = self._spec.annotations[parameter]
+            if difference := find_difference(parameter, annotation, sent, received[parameter]):
+                raise TypeError(f"Can't send the task {name!r}. {difference}")
         return body
 
 

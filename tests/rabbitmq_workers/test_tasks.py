@@ -21,7 +21,7 @@ from uuid import UUID
 import pytest
 from django.utils.datastructures import MultiValueDict
 from django.utils.functional import lazystr
-from pydantic import BaseModel, SecretStr
+from pydantic import BaseModel, SecretStr, create_model
 from werkzeug.datastructures import MultiDict
 
 from rabbitmq_workers import (
@@ -320,10 +320,22 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
         with pytest.raises(TypeError, match="Hero has no value for id"):
             jobs.greet.send(hero)
 
+        team = create_model("Team", heroes=(list[jobs.Hero], ...))  # type: ignore[name-defined]
+        holders: list[Any] = [{"hero": hero}, [1, (hero,)], Point(hero)]
+        holders.append(team.model_construct(heroes=[hero]))
+        for holder in holders:
+            with pytest.raises(BadMessageError, match="Hero has no value for id"):
+                publish(holder, "jobs")
+        with pytest.raises(TypeError, match="Hero has no value for id"):
+            draw.send(Point(1), {"hero": hero})
+
         session.refresh(hero)
         publish(hero, "jobs")
+        jobs.greet.send(hero)
+        publish({"hero": hero}, "jobs")
     engine.dispose()
-    assert [message.body for message in broker.published()] == [b'{"id":1}']
+    bodies = [message.body for message in broker.published()]
+    assert bodies == [b'{"id":1}', b'{"hero":{"id":1}}', b'{"hero":{"id":1}}']
 
 
 @pytest.mark.parametrize(

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import sys
 from collections import deque
-from collections.abc import Iterator, Mapping
-from dataclasses import is_dataclass
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import fields, is_dataclass
 from time import time
 from typing import Any, NamedTuple
 
@@ -51,6 +52,7 @@ SHORT_STRING_FIELDS = (
 DEFAULTS = Publishing(b"")
 """The properties of a payload that isn't wrapped in a Publishing."""
 BINARY_PAYLOADS = (bytes, bytearray, memoryview)
+SCALARS = {str, int, float, bool, type(None)}
 MASK = "**********"
 """What pydantic writes in place of a secret."""
 
@@ -190,9 +192,34 @@ def _check_complete(payload: object) -> None:
         )
 
 
+def _check_nested_rows(payload: object) -> None:
+    """Check each model inside a payload with `_check_complete`."""
+    waiting, seen = [payload], set()
+    while waiting:
+        value = waiting.pop()
+        if type(value) in SCALARS or id(value) in seen:
+            continue
+
+        seen.add(id(value))
+        _check_complete(value)
+        waiting += _written_values(value)
+
+
+def _written_values(value: Any) -> Iterable[object]:
+    if isinstance(value, BaseModel):
+        names = [name for name, field in type(value).model_fields.items() if not field.exclude]
+        return [*map(vars(value).get, names), *(value.model_extra or {}).values()]
+    if is_dataclass(type(value)):
+        return [getattr(value, field.name, None) for field in fields(value)]
+    return [item for _, item in _items(value)]
+
+
 def encode_json(payload: object, name: str) -> bytes:
     """Serialize a payload with pydantic, or raise BadMessageError. `name` is for error messages."""
-    _check_complete(payload)
+    if "sqlmodel" in sys.modules:  # To search every program's bodies would slow down publishing.
+        _check_nested_rows(payload)
+    else:
+        _check_complete(payload)
 
     try:
         body = to_json(payload, by_alias=True)

@@ -1,0 +1,277 @@
+"""Finds where a task would get another value than its sender passed.
+
+A plain value is input for its annotation, which may convert it: a tuple to a list, a dict to a
+model, "7" to 7. A model or a dataclass is already complete, so its fields must arrive as they are.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import fields, is_dataclass
+from functools import lru_cache
+from pathlib import PurePath
+from types import NoneType, UnionType
+from typing import (
+    Annotated,
+    Any,
+    NamedTuple,
+    NotRequired,
+    Required,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
+
+from pydantic import BaseModel, RootModel, TypeAdapter
+from pydantic_core import to_json
+
+from rabbitmq_workers.payloads import is_record, unalias
+
+ARRAYS = (list, tuple, set, frozenset, deque)
+ABSENT = object()
+
+AMBIGUOUS = (
+    "JSON doesn't say which member of the union it is. Narrow the annotation, or give a union of"
+    " models a discriminator."
+)
+CHANGED = (
+    "The field must read back the JSON that it writes. Look for an alias that works only one way,"
+    " for exclude=True, and for a validator or a serializer that changes the value."
+)
+NOT_FINITE = (
+    "Pydantic writes infinity and NaN as null. Pass None, or set ser_json_inf_nan='constants' in"
+    " the model's config."
+)
+
+
+class Place(NamedTuple):
+    """Where a value is among a task's arguments."""
+
+    path: str
+    annotations: list[Any]
+    """The annotations that may apply here. There are several inside a union of containers."""
+    is_complete: bool = False
+    """True inside a model or a dataclass, whose validators have already run."""
+
+    @property
+    def members(self) -> list[Any]:
+        """The types that the annotations allow, besides None."""
+        return [member for each in self.annotations for member in _find_members(each)]
+
+    def enter(self, key: object) -> Place:
+        """Return the place of a field, of a dict's value, or of the item with this index."""
+        annotations = [_annotation_at(member, key) for member in self.members]
+        return Place(f"{self.path}.{key}", annotations, self.is_complete)
+
+
+def find_difference(name: str, annotation: Any, sent: object, received: object) -> str | None:
+    """Describe the first change to an argument, and its cure. It quotes no value, but dict keys."""
+    if _are_equal(sent, received):
+        return None
+    return next(_compare(Place(name, [annotation]), sent, received), None)
+
+
+def _compare(place: Place, sent: Any, received: Any) -> Iterator[str]:
+    if _are_equal(sent, received) or isinstance(sent, Iterator):  # Writing has used it up.
+        return
+
+    if _is_other_member(place, sent, received):
+        kinds = f"{type(received).__name__} instead of {type(sent).__name__}"
+        yield f"{place.path} would arrive as {kinds}. {AMBIGUOUS}"
+    elif isinstance(sent, RootModel):
+        root = received.root if isinstance(received, RootModel) else received
+        yield from _compare(place.enter("root")._replace(is_complete=True), sent.root, root)
+    elif isinstance(received, RootModel):
+        yield from _compare(place.enter("root"), sent, received.root)
+    elif _is_instance(sent) and _is_instance(received):
+        yield from _compare_fields(place, sent, received)
+    elif _has_fields(sent) and _has_fields(received):
+        yield from _compare_entries(place, sent, received)
+    elif isinstance(sent, ARRAYS) and isinstance(received, set | frozenset):
+        yield from _compare_unordered(place, sent, received)
+    elif isinstance(sent, ARRAYS) and isinstance(received, ARRAYS) and len(sent) == len(received):
+        yield from _compare_items(place, list(sent), list(received))
+    elif place.is_complete and not _is_same_value(place, sent, received):
+        advice = NOT_FINITE if _text(sent) in ("Infinity", "-Infinity", "NaN") else CHANGED
+        yield f"{place.path} would arrive with another value. {advice}"
+
+
+def _compare_fields(place: Place, sent: object, received: object) -> Iterator[str]:
+    """Compare two models or dataclasses. Their classes may differ if every field arrives."""
+    inside = Place(place.path, [type(received)], is_complete=True)
+    arrived = _fields(received)
+
+    for name, value in _fields(sent).items():
+        if name not in arrived:
+            kind = type(received).__name__
+            yield (
+                f"{place.path}.{name} wouldn't arrive, because the task would get a {kind} instead"
+                f" of a {type(sent).__name__}. Pass a {kind}, or name your class in the annotation."
+            )
+        elif not _are_equal(value, arrived[name]):
+            yield from _compare(inside.enter(name), value, arrived[name])
+
+
+def _compare_entries(place: Place, sent: object, received: object) -> Iterator[str]:
+    """Compare a dict with a dict, or with a model or a dataclass."""
+    given, arrived = _fields(sent), _fields(received)
+    if _is_instance(sent):
+        place = place._replace(is_complete=True)
+
+    for key in given:
+        if key in arrived and not _are_equal(given[key], arrived[key]):
+            yield from _compare(place.enter(key), given[key], arrived[key])
+
+    if _is_instance(sent) or _is_instance(received):
+        return  # A dict has a model's aliases, and a model ignores unknown keys as in Model(**it).
+
+    # Keys that were converted keep their order.
+    new_keys = (key for key in arrived if key not in given)
+    for key in (key for key in given if key not in arrived):
+        new_key = next(new_keys, ABSENT)
+        if new_key is ABSENT or _has_become_text(key, new_key):
+            yield (
+                f"The key {key!r} of {place.path} wouldn't arrive as it is. Use only str keys, or"
+                " annotate the keys, as in dict[int, str]. A TypedDict must list every key."
+            )
+        else:
+            yield from _compare(
+                Place(f"A key of {place.path}", [], place.is_complete), key, new_key
+            )
+            yield from _compare(place.enter(key), given[key], arrived[new_key])
+
+
+def _compare_items(place: Place, sent: list[object], received: list[object]) -> Iterator[str]:
+    if not _are_equal(sent, received):
+        for index, pair in enumerate(zip(sent, received, strict=True)):
+            yield from _compare(place.enter(index), *pair)
+
+
+def _compare_unordered(place: Place, sent: Collection[Any], received: Any) -> Iterator[str]:
+    """Look for each item in a set. To avoid trying all pairs, try an item with equal JSON first."""
+    with suppress(TypeError):  # An item may be unhashable, such as a dict for a frozen model.
+        sent = [item for item in sent if item not in received]
+    if not sent:
+        return
+
+    by_text = {_text(item): item for item in received}
+    inside = place.enter(0)._replace(path=f"{place.path}.*")
+
+    def differ(item: object, other: object) -> bool:
+        return any(_compare(inside, item, other))
+
+    for item in sent:
+        likeliest = by_text.get(_text(item), next(iter(received), None))
+        if differ(item, likeliest) and all(differ(item, other) for other in received):
+            yield from _compare(inside, item, likeliest)
+
+
+def _is_same_value(place: Place, sent: object, received: object) -> bool:
+    """Return True if a field differs only in its form, or because its annotation tidies it.
+
+    Nothing has validated a field's default, or a dataclass's field. Unlike a conversion, tidying
+    changes nothing the second time.
+    """
+    if _text(sent) == _text(received):
+        return True
+
+    for annotation in place.annotations:
+        with suppress(Exception):  # A user's validator can raise anything.
+            validate = _adapter(annotation).validate_python
+            if validate(sent) == received == validate(received):
+                return True
+    return False
+
+
+def _is_other_member(place: Place, sent: object, received: object) -> bool:
+    """Return True if a union has the sent value's class, but has read the JSON as another."""
+    is_path = isinstance(sent, str | PurePath) and isinstance(received, str | PurePath)
+    if type(sent) is type(received) or is_path:  # `str | Path` means one thing in two forms.
+        return False
+
+    classes = {get_origin(member) or member for member in place.members}
+    arrived_as = classes.intersection(type(received).__mro__)
+    return bool(arrived_as and classes.intersection(type(sent).__mro__) - arrived_as)
+
+
+def _has_become_text(key: object, new_key: object) -> bool:
+    """Return True for a key such as 7, which JSON turns into text only because it is a key."""
+    return isinstance(new_key, str) and not to_json(key).startswith(b'"')
+
+
+def _find_members(annotation: Any) -> Iterator[Any]:
+    annotation = unalias(annotation)
+    if get_origin(annotation) in (Annotated, NotRequired, Required):
+        yield from _find_members(get_args(annotation)[0])
+    elif get_origin(annotation) in (Union, UnionType):
+        for argument in get_args(annotation):
+            yield from _find_members(argument)
+    elif annotation is not NoneType:
+        yield annotation
+
+
+def _annotation_at(container: Any, key: object) -> Any:
+    """Return the annotation of a container's field, value or item, or Any if it has none."""
+    if is_record(container):
+        return _hints(container).get(key, Any)
+
+    if isinstance(container, type) and hasattr(container, "_fields"):  # a NamedTuple
+        return dict(enumerate(_hints(container).values())).get(key, Any)  # type: ignore[call-overload]
+
+    arguments = [each for each in get_args(container) if each is not Ellipsis]
+    if get_origin(container) is tuple and isinstance(key, int) and key < len(arguments):
+        return arguments[key]
+    return arguments[-1] if arguments else Any
+
+
+@lru_cache(maxsize=1024)
+def _hints(record: Any) -> dict[Any, Any]:
+    if issubclass(record, BaseModel):
+        return {name: field.rebuild_annotation() for name, field in record.model_fields.items()}
+
+    with suppress(NameError):  # Pydantic also finds names that are local to a function.
+        return get_type_hints(record, include_extras=True)
+    return {}
+
+
+@lru_cache(maxsize=1024)
+def _adapter(annotation: Any) -> TypeAdapter[Any]:
+    return TypeAdapter(annotation)
+
+
+def _are_equal(sent: object, received: object) -> bool:
+    try:
+        return bool(sent == received)
+    except Exception:  # such as the ValueError of a NumPy array
+        return False
+
+
+def _is_instance(value: object) -> bool:
+    """Return True for an instance of a model or a dataclass."""
+    return isinstance(value, BaseModel) or is_dataclass(type(value))
+
+
+def _has_fields(value: object) -> bool:
+    return isinstance(value, Mapping) or _is_instance(value)
+
+
+def _fields(value: Any) -> Mapping[Any, Any]:
+    """Return a dict itself, or the public fields of a model or a dataclass."""
+    if isinstance(value, Mapping):
+        return value
+    if isinstance(value, BaseModel):
+        own = {name: getattr(value, name, None) for name in type(value).model_fields}
+        return own | (value.model_extra or {})
+    return {field.name: getattr(value, field.name, None) for field in fields(value)}
+
+
+def _text(value: object) -> str:
+    """Return a value's JSON without quotes, which is the same for a date and for its string."""
+    try:
+        # Only a field's own serializer can write an unknown class, so such objects count as equal.
+        return to_json(value, fallback=lambda each: type(each).__name__).decode().strip('"')
+    except ValueError:  # such as bytes that aren't UTF-8
+        return repr(value)
