@@ -138,6 +138,8 @@ class ConsumerSpec:
         has_target = options["dead_letter_exchange"] or options["dead_letter_routing_key"]
         if self.queue + DEAD_SUFFIX in self.exchange_types and not has_target:
             options["dead_letter_exchange"] = self.queue + DEAD_SUFFIX
+        is_off = options["hint_dead_letters"] == "off"
+        options.setdefault("dead_letters", "off" if is_off else "worker")
 
         check_conflicts(self.queue, options)
         return replace(spec, options=options)

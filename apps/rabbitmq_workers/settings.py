@@ -256,10 +256,11 @@ def variable(field: object) -> str:
 
 
 def variables() -> list[str]:
-    """Return the names of all variables."""
+    """Return the names of all variables that users can set, which leaves out the chart's hints."""
     models = (ConnectionSettings, ProducerSettings, ConsumerSettings)
     fields = [field for model in models for field in model.model_fields if field != "options"]
-    return list(dict.fromkeys(map(variable, [*fields, *QueueOptions.__annotations__])))
+    names = dict.fromkeys(map(variable, [*fields, *QueueOptions.__annotations__]))
+    return [name for name in names if not name.startswith(HINT_PREFIX)]
 
 
 def as_text(value: object) -> str:
@@ -349,7 +350,8 @@ def _read_entry(queue: str, entry: Mapping[str, Any]) -> dict[str, Any]:
     options = {variable(option): option for option in QueueOptions.__annotations__}
     for name in sorted(entry.keys() - options.keys()):
         if not name.startswith(HINT_PREFIX):
-            advice = _did_you_mean(name, options) or f"Choose from {', '.join(options)}."
+            known = [each for each in options if not each.startswith(HINT_PREFIX)]
+            advice = _did_you_mean(name, known) or f"Choose from {', '.join(known)}."
             raise ValueError(f"MQ_QUEUES can't set {name} for the queue {queue!r}. {advice}")
 
     return {options[name]: value for name, value in entry.items() if name in options}

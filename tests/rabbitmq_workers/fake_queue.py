@@ -54,6 +54,7 @@ class FakeSession(Session):
     def __init__(self, channel: FakeChannel) -> None:
         self.channel = channel  # type: ignore[assignment]
         self.queue = channel.name
+        self.vhost = "/"
         self.ready = self.blocked = False
         self.unblocked_at = 0.0
         self.finished = False

@@ -158,11 +158,11 @@ def test_huge_error_is_cut_to_fit_the_frame(
 @pytest.mark.parametrize(
     "target", [{"dead_letter_routing_key": "missing"}, {"dead_letter_exchange": "missing"}]
 )
-def test_message_is_rejected_if_its_copy_is_refused(
+def test_message_is_left_to_the_broker_on_request_if_its_copy_is_refused(
     harness: WorkerHarness, target: dict[str, str]
 ) -> None:
     harness.publish(b"reject")
-    consumer = start(harness, **target)
+    consumer = start(harness, dead_letters="broker", **target)
     assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
     assert "missing" in consumer.wait_for("given_up")["reason"]
     assert not consumer.find("dead_lettered")

@@ -92,6 +92,7 @@ class Session:
         self._listener = listener
         self.queue = listener.queue
         self._address = settings.broker
+        self.vhost = self._address.vhost
         self.broker = self._address.at(host)
         """The broker's address as host:port/vhost."""
         self.failure: ConnectionFailure | None = None

@@ -29,7 +29,7 @@ VARIABLES = {
         ),
         "less common options for every queue": (
             "pool prefetch batch batch_wait max_messages_per_process single_active_consumer"
-            " dead_letter_exchange dead_letter_routing_key inspect_queue"
+            " dead_letter_exchange dead_letter_routing_key dead_letters inspect_queue"
         ),
         "what to run": "handler queue queues",
         "the process": f"{PROCESS} trace audit prefetch_bytes count idle_exit",

@@ -19,10 +19,11 @@ from rabbitmq_workers.consume.delivery import (
     to_outcomes,
 )
 from rabbitmq_workers.consume.failure_path import FailurePath
+from rabbitmq_workers.consume.inspection import Inspection
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
-from rabbitmq_workers.consume.subscription import Subscription, inspect_queue
+from rabbitmq_workers.consume.subscription import Subscription
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.headers import DEATH
 from rabbitmq_workers.message import Message, Result
@@ -81,7 +82,10 @@ class Consumer(SessionListener, ABC):
         self.scheduler = RetryScheduler(
             self.queue, self._acks, sender, self.keeps_order, self._runs_may_overlap
         )
-        self._failures = FailurePath(runner, self.scheduler, self._acks, sender, metrics)
+        self._inspection = Inspection(runner.spec)
+        self._failures = FailurePath(
+            settings.handler, runner, self.scheduler, self._inspection, self._acks, sender, metrics
+        )
         self._backlog = Backlog(options["batch"], options["batch_wait"])
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
@@ -91,7 +95,6 @@ class Consumer(SessionListener, ABC):
         self._draining = False
         self._has_handed_over = False
         self._timer_is_set = False
-        self._is_inspected = False
 
         metrics.add_handlers(runner.dispatcher.reporters)
         runner.start(self._wake, enough=max(1, self._acks.ack_every // options["batch"]))
@@ -247,10 +250,7 @@ class Consumer(SessionListener, ABC):
 
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
         session.channel.add_on_close_callback(self._on_channel_closed)
-        if self._options["inspect_queue"] and not self._is_inspected:
-            self._is_inspected = True
-            inspect_queue(session)
-
+        self._inspection.begin(session)
         self._subscribe(session)
 
     def tick(self) -> None:

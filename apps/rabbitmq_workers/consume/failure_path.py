@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import shlex
 import socket
 from collections.abc import Hashable, Iterable
 from datetime import UTC, datetime
@@ -15,6 +16,7 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, Failure, count_failed_deliveries, identity
+from rabbitmq_workers.consume.inspection import Inspection
 from rabbitmq_workers.consume.retry_scheduler import (
     MAX_REMEMBERED,
     Copies,
@@ -23,7 +25,13 @@ from rabbitmq_workers.consume.retry_scheduler import (
     room_in_frame,
 )
 from rabbitmq_workers.consume.runners.base import Runner
-from rabbitmq_workers.errors import HandlerTimeout, Reject
+from rabbitmq_workers.errors import (
+    BadMessageError,
+    HandlerTimeout,
+    Reject,
+    UnconfirmedError,
+    UnroutableError,
+)
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
@@ -31,7 +39,7 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 LONGEST_TRACEBACK = 16 * 1024
 """The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
-"""The wait before another attempt, when a handler of NAME.dead rejects or has no retry left."""
+"""The wait before another attempt, for a message that can't become a dead letter."""
 CONSUMER_TIMED_OUT = (
     "The broker took the message back, probably because this worker held it for longer than the"
     " queue's consumer timeout. If the message was waiting behind slow messages, lower MQ_PREFETCH."
@@ -55,13 +63,17 @@ class FailurePath:
 
     def __init__(
         self,
+        app_name: str,
         runner: Runner,
         scheduler: RetryScheduler,
+        inspection: Inspection,
         acks: Acks,
         sender: Sender,
         metrics: ConsumerMetrics,
     ) -> None:
+        self._app_name = app_name
         self._scheduler = scheduler
+        self._inspection = inspection
         self._spec = runner.spec
         self._is_periodic = runner.spec.handlers[0].is_periodic
         self._acks = acks
@@ -99,7 +111,8 @@ class FailurePath:
         """Retry a message, or dead-letter it if it was rejected or has no retry left."""
         policy = self._dispatcher.policy(failure.handler)
         if failure.result is Result.REJECTED or policy.is_last(delivery.attempt):
-            self._dead_letter(delivery, failure)
+            key = delivery.as_received().original_routing_key
+            self._dead_letter(delivery, failure, self._spec.dead_letter_route(key))
             return
 
         self._metrics.retried.labels(failure.handler).inc()
@@ -122,55 +135,89 @@ class FailurePath:
 
         self._dead_letters.find_stalled()
         for copy in self._dead_letters.cancel_stalled():
-            copy.then(f"The broker didn't confirm the dead letter: {self._sender.stall_reason}")
+            reason = f"The broker didn't confirm the dead letter: {self._sender.stall_reason}"
+            copy.then(UnconfirmedError(reason))
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
         self._scheduler.end()
         self._dead_letters.end()
 
-    def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
+    def _dead_letter(self, delivery: Delivery, failure: Failure, route: tuple[str, str]) -> None:
         """Publish a copy with the failure in its headers, which a plain reject can't add."""
-        then = partial(self._finish_dead_letter, delivery, failure)
+        then = partial(self._finish_dead_letter, delivery, failure, route)
         if self._sender.blocked:
-            then(self._sender.stall_reason)
+            then(UnconfirmedError(self._sender.stall_reason))
             return
 
-        exchange, key = self._spec.dead_letter_route(delivery.as_received().original_routing_key)
         copy = annotate(delivery, failure, self._spec.queue, self._acks.last_session.frame_max)
-        self._dead_letters.publish(delivery, copy, exchange, key, then)
+        self._dead_letters.publish(delivery, copy, *route, then)
 
     def _finish_dead_letter(
-        self, delivery: Delivery, failure: Failure, copy_error: str | None
+        self, delivery: Delivery, failure: Failure, route: tuple[str, str], error: Exception | None
     ) -> None:
         message = delivery.as_received()
         fields = logs.handler_fields(self._spec.queue, failure.handler)
         fields |= logs.message_fields(message)
         fields |= {"attempts": delivery.attempt, "detail": failure.detail}
 
-        if copy_error is None:
+        own_route = route
+        if found := self._inspection.route:
+            own_route = found.exchange, found.key or message.original_routing_key
+
+        if error is None:
             self._acks.audit_dead_letter(message)
             self._acks.ack(delivery)
             self._metrics.dead_lettered.labels(failure.handler).inc()
             logs.event("dead_lettered", logging.WARNING, **fields)
-            return
-
-        if self._spec.queue.endswith(DEAD_SUFFIX):
-            # A dead-letter queue has no dead-letter queue of its own, so a reject would drop the
-            # message.
+        elif self._may_reject(error):
+            self._acks.reject(delivery, requeue=False)
+            self._metrics.given_up.inc()
+            reason = (
+                "The worker couldn't publish the dead letter, so it rejected the message instead."
+                " The broker drops a rejected message unless the queue has a dead-letter exchange."
+                f" Publishing failed with: {error}"
+            )
+            logs.event("given_up", logging.ERROR, **fields, reason=reason)
+        elif own_route != route:
+            # Unlike a reject, a copy shows whether the queue's dead-letter exchange has a binding.
+            self._dead_letter(delivery, failure, own_route)
+        else:
             attempt = ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
-            self._scheduler.retry(delivery, attempt)
-            logs.event("kept", logging.WARNING, **fields, retry=f"in {KEEP_SECONDS} s")
-            return
+            self._scheduler.keep(delivery, attempt)
+            fields |= {"retry": f"in {KEEP_SECONDS} s", "reason": self._explain_keeping(error)}
+            logs.event("kept", logging.WARNING, **fields)
 
-        self._acks.reject(delivery, requeue=False)
-        self._metrics.given_up.inc()
-        reason = (
-            "The worker couldn't publish the dead letter, so it rejected the message instead. The"
-            " broker drops a rejected message unless the queue has a dead-letter exchange."
-            f" Publishing failed with: {copy_error}"
+    def _may_reject(self, copy_error: Exception) -> bool:
+        """Return True if the broker keeps a rejected message, or the user wants it dropped."""
+        if self._spec.queue.endswith(DEAD_SUFFIX):
+            return False
+        if self._spec.options["dead_letters"] != "worker":
+            return True
+
+        # A route that has returned or refused the copy may lose the broker's dead letter too.
+        is_unanswered = isinstance(copy_error, UnconfirmedError | BadMessageError)
+        return is_unanswered and self._inspection.route is not None
+
+    def _explain_keeping(self, copy_error: Exception) -> str:
+        queue = self._spec.queue
+        if queue.endswith(DEAD_SUFFIX):
+            return "A dead-letter queue has no dead-letter queue of its own."
+
+        reason = f"The worker couldn't publish the dead letter. {copy_error}"
+        if not isinstance(copy_error, UnroutableError):
+            return reason
+        if self._spec.options["hint_dead_letters"]:
+            return f"{reason} If the queue is older than its values, set queues.{queue}.adopt=true."
+
+        session = self._acks.last_session
+        version = ".".join(map(str, session.version[:2]))
+        words = [self._app_name, "--vhost", session.vhost, "--rabbitmq", version]
+        return (
+            f"{reason} To create {queue + DEAD_SUFFIX!r}, run `workers definitions"
+            f" {shlex.join(words)} | rabbitmqctl import_definitions`. If a policy dead-letters this"
+            " queue, set MQ_DEAD_LETTERS=broker instead."
         )
-        logs.event("given_up", logging.ERROR, **fields, reason=reason)
 
 
 def annotate(

@@ -15,6 +15,7 @@ from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_at
 from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, count_failed_deliveries, identity
+from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.telemetry import logs
 
@@ -27,12 +28,14 @@ COPY_AGAIN_SECONDS = 30.0
 """How often to try again to move a message that waits in the worker to a delay queue."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
-"""Limits on the messages that a worker holds beyond its prefetch while their copies are stalled."""
+"""Limits on the messages that a worker holds beyond its prefetch, because it can't copy them."""
+MAX_FAILED_DELIVERIES = 3
+"""The delivery count at which a message that has waited in the worker is copied, to reset it."""
 
 CONFIRM_WITHIN = 5.0
 """Seconds after which a copy counts as stalled."""
 
-OnCopied = Callable[[str | None], None]
+OnCopied = Callable[[Exception | None], None]
 """Called with None once a copy is confirmed, or else with the reason why it wasn't."""
 
 
@@ -70,7 +73,7 @@ class RetryScheduler:
         self._waiting: dict[int, Delivery] = {}
         """The messages that wait in the worker, by tag."""
         self._attempts: OrderedDict[str, ScheduledAttempt] = OrderedDict()
-        self._has_new_stalls = False
+        self._holds_more = False
         self._has_warned = False
 
     @property
@@ -111,6 +114,17 @@ class RetryScheduler:
         self._remember(delivery, attempt)
         self.postpone(delivery, attempt)
 
+    def keep(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
+        """Like `retry`, for a message that should be a dead letter, and so may wait forever."""
+
+        def on_copied(error: Exception | None) -> None:
+            self._on_copied(delivery, attempt, error)
+            if error is not None:
+                self._holds_more = True
+
+        self._remember(delivery, attempt)
+        self._copy_to_delay_queue(delivery, attempt, on_copied)
+
     def postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a message wait until its attempt is due.
 
@@ -128,7 +142,7 @@ class RetryScheduler:
         This uses up no retry, and doesn't raise the broker's delivery count.
         """
 
-        def on_copied(error: str | None) -> None:
+        def on_copied(error: Exception | None) -> None:
             if error is None:
                 self._acks.ack(delivery)
             else:
@@ -144,7 +158,7 @@ class RetryScheduler:
         if not self._copies.find_stalled():
             return
 
-        self._has_new_stalls = True
+        self._holds_more = True
         if not was_stalled:
             detail = (
                 "Delayed messages wait in this worker until the broker confirms their copies."
@@ -153,16 +167,17 @@ class RetryScheduler:
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def needs_resubscribe(self) -> bool:
-        """Return True if more copies have stalled since the last call, within MAX_STALLED(_BYTES).
+        """Return True if more messages have got stuck here since the last call, up to the limits.
 
-        Their originals use up the prefetch, so the consumer needs a new subscription to get more
-        messages.
+        Kept messages and the originals of stalled copies use up the prefetch, so the consumer needs
+        a new subscription to get more messages.
         """
-        if not self._has_new_stalls:
+        if not self._holds_more:
             return False
-        self._has_new_stalls = False
+        self._holds_more = False
 
         sizes = [len(copy.delivery.body) for copy in self._copies.stalled.values()]
+        sizes += [len(delivery.body) for delivery in self._waiting.values()]
         return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
 
     def release(self) -> list[Delivery]:
@@ -177,7 +192,9 @@ class RetryScheduler:
         self._copies.end()
         self._waiting.clear()
 
-    def _copy_to_delay_queue(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
+    def _copy_to_delay_queue(
+        self, delivery: Delivery, attempt: ScheduledAttempt, then: OnCopied | None = None
+    ) -> None:
         """Publish a copy to the delay queue that fits, or to the queue itself if it is due."""
         hop = delays.next_hop(self._queue, attempt.due_at - time())
 
@@ -189,10 +206,12 @@ class RetryScheduler:
         if is_waiting_run and (count := count_failed_deliveries(delivery.message)):
             copy.set_header(headers.CARRIED_DELIVERY_COUNT, count)
 
-        then = partial(self._on_copied, delivery, attempt)
+        then = then or partial(self._on_copied, delivery, attempt)
         self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, hop.queue, then)
 
-    def _on_copied(self, delivery: Delivery, attempt: ScheduledAttempt, error: str | None) -> None:
+    def _on_copied(
+        self, delivery: Delivery, attempt: ScheduledAttempt, error: Exception | None
+    ) -> None:
         if error is None:
             self._attempts.pop(identity(delivery.as_received()), None)
             self._acks.ack(delivery)
@@ -222,10 +241,12 @@ class RetryScheduler:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
 
-            # A periodic run can wait many times, and before RabbitMQ 4.3 each requeue counts as a
-            # failed delivery. So copy a run even when it is due, which sends it to the tail. Don't
-            # copy other messages, because a full queue may drop its oldest message to make room.
-            if may_copy and (self._runs_may_overlap or time() < attempt.due_at):
+            # Before RabbitMQ 4.3, each requeue counts as a failed delivery, and the broker drops a
+            # message at the delivery limit. So copy a periodic run, or a message with a high count,
+            # even when it is due, which sends it to the tail. Don't copy other messages, because a
+            # full queue may drop its oldest message to make room.
+            has_high_count = count_failed_deliveries(delivery.message) >= MAX_FAILED_DELIVERIES
+            if may_copy and (self._runs_may_overlap or has_high_count or time() < attempt.due_at):
                 self._copy_to_delay_queue(delivery, attempt)
             else:
                 self._wait(delivery, attempt, may_copy)
@@ -277,10 +298,10 @@ class Copies:
         """Publish a delivery's body with these properties, as mandatory."""
         session = self._acks.last_session
         if room_in_frame(session.frame_max, copy) < 0:
-            then("The message's headers are too large to be copied.")
+            then(BadMessageError("The message's headers are too large to be copied."))
             return
         if len(key.encode()) > LONGEST_SHORT_STRING:
-            then(f"The name {key!r} is too long for a queue.")
+            then(BadMessageError(f"The name {key!r} is too long for a queue."))
             return
 
         publication = Publication(Outgoing(delivery.body, copy), key, exchange)
@@ -321,8 +342,7 @@ class Copies:
         if copy is None:
             return
 
-        error = confirm.error
-        copy.then(None if error is None else str(error))
+        copy.then(confirm.error)
         self._acks.flush()
 
 

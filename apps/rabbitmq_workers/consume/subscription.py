@@ -1,30 +1,18 @@
-"""Subscribing to a queue: the subscription, its prefetch, and a first check of the queue."""
+"""Subscribing to a queue: the subscription and its prefetch."""
 
 from __future__ import annotations
 
 import logging
-import re
 from collections.abc import Callable
 from typing import Any
 
-from pika.channel import Channel
-
-from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.telemetry import logs
 
 AVERAGE_WINDOW = 100
 """The moving average of the body size covers about this many messages."""
 MIB = 1024 * 1024
-
-DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
-DEAD_LETTER_KEY = "x-dead-letter-routing-key"
-CURRENT_ARGUMENT = re.compile(
-    rf"arg '({DEAD_LETTER_EXCHANGE}|{DEAD_LETTER_KEY})'.* is the value '(.*)' of"
-)
-"""Matches a queue's current argument in RabbitMQ's error for an inequivalent declare."""
 
 
 class Subscription:
@@ -148,85 +136,3 @@ class Prefetch:
             " and `concurrency`. If it has memory to spare, raise MQ_PREFETCH_BYTES."
         )
         logs.event("large_messages", logging.WARNING, queue=queue, prefetch=prefetch, detail=detail)
-
-
-def inspect_queue(session: Session) -> None:
-    """Warn about a queue that loses messages, and refuse a stream.
-
-    AMQP can't read a queue's arguments. So this declares the queue with different ones, and reads
-    the real ones from the broker's error, which reports a different dead-letter exchange before a
-    different routing key. Each declare sets only one of these two arguments, so that it can't
-    recreate a deleted queue. Without the configure permission this check finds nothing.
-    """
-    queue = session.queue
-
-    def probe(argument: str, value: str) -> None:
-        def declare(channel: Channel) -> None:
-            channel.add_on_close_callback(on_close)
-            channel.queue_declare(queue, durable=True, arguments={argument: value})
-
-        session.open_channel(declare)
-
-    def on_close(_channel: Channel, error: Any) -> None:
-        reply = str(error)
-        current = CURRENT_ARGUMENT.search(reply)
-
-        if "current is 'stream'" in reply:
-            reason = (
-                f"The queue {queue!r} is a stream, which workers can't consume. Use a quorum queue"
-                " instead."
-            )
-            session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
-        elif "arg 'durable'" in reply:
-            detail = (
-                f"The queue {queue!r} isn't durable, so RabbitMQ deletes the queue and its messages"
-                " when the broker restarts, and workers don't declare it again. To keep both, use a"
-                " queue that is declared with durable=True."
-            )
-            logs.event("not_durable", logging.WARNING, queue=queue, detail=detail)
-        elif "'auto_delete'" in reply:
-            detail = (
-                f"RabbitMQ deletes the queue {queue!r} and its messages when its last consumer"
-                " leaves. To keep the messages, use a queue that is declared without auto_delete."
-            )
-            logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
-        elif DEAD_LETTER_KEY in reply and "current is none" in reply:
-            # `workers definitions` routes dead letters to NAME.dead with a policy, which AMQP can't
-            # see. So only check that this queue exists.
-            name = queue + DEAD_SUFFIX
-            reason = (
-                f"The queue has no x-dead-letter-exchange, and {name!r} doesn't exist. Import the"
-                " output of `workers definitions` to create it. If a policy sends the dead letters"
-                " elsewhere, ignore this warning."
-            )
-            _check_target(session, DEAD_LETTER_KEY, name, reason)
-        elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
-            probe(DEAD_LETTER_EXCHANGE, "")
-        elif current:
-            argument, name = current.groups()
-            reason = (
-                f"The queue's {argument} names {name!r}, which doesn't exist. Create {name!r} on"
-                " the broker."
-            )
-            _check_target(session, argument, name, reason)
-
-    probe(DEAD_LETTER_KEY, queue)
-
-
-def _check_target(session: Session, argument: str, name: str, reason: str) -> None:
-    """Warn if the dead-letter exchange or queue doesn't exist."""
-
-    def declare_passively(channel: Channel) -> None:
-        channel.add_on_close_callback(on_close)
-        if argument == DEAD_LETTER_KEY:
-            channel.queue_declare(name, passive=True)
-        else:
-            channel.exchange_declare(name, passive=True)
-
-    def on_close(_channel: Channel, error: Any) -> None:
-        keeps_failed_messages = session.queue.endswith(DEAD_SUFFIX)
-        if "NOT_FOUND" in str(error) and not keeps_failed_messages:
-            detail = f"The dead letters of the queue {session.queue!r} are dropped. {reason}"
-            logs.event("no_dead_letters", logging.WARNING, queue=session.queue, detail=detail)
-
-    session.open_channel(declare_passively)

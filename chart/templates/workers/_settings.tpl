@@ -93,6 +93,9 @@ Usage: dict "worker" SCOPE "name" NAME
   {{- if $root.facts.hasReconciler -}}
     {{- if dig .name "adopt" true $root.Values.queues -}}
       {{- $_ := set $entry "MQ_INSPECT_QUEUE" false -}}
+      {{- with get $root.facts.queues .name -}}
+        {{- $_ := set $entry "MQ_HINT_DEAD_LETTERS" (include "rabbitmq-workers.worker.deadLetterHint" .) -}}
+      {{- end -}}
     {{- end -}}
 
     {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
@@ -132,6 +135,17 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- end -}}
   {{- end -}}
   {{- toJson $entry -}}
+{{- end -}}
+
+{{/*
+Prints "broker" if a queue dead-letters, and "off" if the user has turned that off. Without this
+hint, a consumer keeps each message whose dead letter it can't publish.
+Usage: an entry of `.facts.queues`
+*/}}
+{{- define "rabbitmq-workers.worker.deadLetterHint" -}}
+  {{- $deadLetter := .deadLetter | default dict -}}
+  {{- $hasArgument := hasKey (.arguments | default dict) "x-dead-letter-exchange" -}}
+  {{- or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue $hasArgument | empty | ternary "off" "broker" -}}
 {{- end -}}
 
 {{/*

@@ -248,3 +248,25 @@ def test_worker_inspects_only_a_queue_that_the_chart_does_not_manage(
     render: Render, values: Values, expected: Values
 ) -> None:
     assert variables(render(values), ("MQ_INSPECT_",)) == expected
+
+
+OFF = {"deadLetter": {"enabled": False}}
+
+
+@pytest.mark.parametrize(
+    ("values", "expected"),
+    [
+        (consuming({}), "broker"),
+        (consuming({"deadLetter": {"enabled": False, "exchange": "amq.topic"}}), "broker"),
+        (consuming({**OFF, "arguments": {"x-dead-letter-exchange": "amq.topic"}}), "broker"),
+        (consuming(OFF), "off"),
+        (consuming({}, queueDefaults=OFF), "off"),
+        (consuming({"adopt": False}, queueDefaults=OFF), None),
+        ({"consumer": {"queues": ["test.dead"]}}, None),
+        (EXTERNAL, None),
+    ],
+)
+def test_consumer_gets_a_hint_about_dead_letters_only_for_a_queue_that_the_chart_manages(
+    render: Render, values: Values, expected: str | None
+) -> None:
+    assert queue_settings(render(values), "consumer").get("MQ_HINT_DEAD_LETTERS") == expected

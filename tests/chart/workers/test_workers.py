@@ -30,6 +30,7 @@ LEFT_OUT = {
     "MQ_HEALTH_HOST": "the kubelet probes the address of the pod",
     "MQ_COUNT": "the pods of a Deployment are to run on; `helm test` sets it",
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
+    "MQ_DEAD_LETTERS": "a hint says it, unless the chart doesn't manage the queue",
     "MQ_PREFETCH_BYTES": "the default fits the default memory limit",
     "MQ_CONFIRM_TIMEOUT": "the default suits all but very slow disks",
     "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import signal
+from typing import Any
 
 import pytest
 
 from tests.rabbitmq_workers.faults.flow import RATE, Flow
+from tests.support.harness import WorkerHarness
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 
@@ -53,3 +56,26 @@ def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
         assert not worker.find("disconnected")
     flow.stop_and_verify()
     assert flow.duplicates == 0
+
+
+def test_message_that_fails_during_an_alarm_is_rejected_only_if_its_queue_dead_letters(
+    harness: WorkerHarness,
+) -> None:
+    plain = WorkerHarness(harness.broker)
+    harness.broker.declare(plain.queue)
+    for each in (harness, plain):
+        each.publish(b"reject")
+
+    hinted: dict[str, Any] = {"hint_dead_letters": "broker", "inspect_queue": False}
+    harness.broker.ctl("set_vm_memory_high_watermark", "0")
+    try:
+        managed = harness.start("run", handler="scripted:handle", **hinted)
+        left_alone = plain.start("run", handler="scripted:handle", **hinted)
+        managed.wait_for("given_up")
+        left_alone.wait_for("kept")
+    finally:
+        harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
+
+    assert left_alone.stop() == 0
+    wait_until(lambda: harness.dead_letters and harness.broker.depth(plain.queue))
+    plain.end()

@@ -32,7 +32,7 @@ from rabbitmq_workers.cli.dead.actions import (
 )
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
-from rabbitmq_workers.consume.subscription import DEAD_LETTER_KEY
+from rabbitmq_workers.consume.inspection import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.options import resolve
@@ -197,7 +197,7 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
 
 
 def _check_not_auto_delete(link: Link, queue: str) -> None:
-    """Raise UnreadableQueueError for an auto-delete queue. It probes like `inspect_queue`."""
+    """Raise UnreadableQueueError for an auto-delete queue. It probes like `Inspection`."""
     try:
         link.call(Channel.queue_declare, queue, durable=True, arguments={DEAD_LETTER_KEY: queue})
     except ChannelClosedByBroker as error:
