@@ -24,6 +24,19 @@ print(web.app.test_client().get(f"/jobs/{job_id}/wait").json["status"])
 print(jobs.wait(job_id, seconds=3600)["status"], jobs.wait("unknown", seconds=3600))
 """
 
+WITHOUT_A_ROW = """\
+import jobs, reports
+from rabbitmq_workers.testing import MemoryBroker
+jobs.table.create(jobs.engine)
+cancelled = jobs.create()
+jobs.update(cancelled, status="cancelled")
+
+with MemoryBroker(reports.app, raise_errors=False) as broker:
+    reports.build_report.send(2025)
+    reports.build_report.using(id=cancelled).send(2025)
+print([job.acked for job in broker.consumed("reports").results])
+"""
+
 
 def test_page_shows_the_files_of_the_example() -> None:
     files = {name: (EXAMPLE / name).read_text() for name in ("jobs.py", "reports.py", "web.py")}
@@ -38,6 +51,16 @@ def test_wait_returns_once_the_job_has_ended_or_the_time_is_up(tmp_path: Path) -
     printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True, timeout=60)
 
     assert printed.split() == ["waiting", "done", "done", "None"]
+
+
+@pytest.mark.slow
+def test_job_without_a_row_fails_unlike_a_cancelled_job(tmp_path: Path) -> None:
+    variables = program.environment(PYTHONPATH=EXAMPLE)
+    command = [sys.executable, "-B", "-c", WITHOUT_A_ROW]
+
+    printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True, timeout=60)
+
+    assert printed == "[False, True]\n"
 
 
 @pytest.mark.slow

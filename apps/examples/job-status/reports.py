@@ -8,6 +8,9 @@ app = App()
 
 @app.task("reports", prefetch=1, timeout=3600, retries=2, backoff=[60, 600])
 def build_report(message: Message, year: int) -> None:
+    if not jobs.read(message.id or ""):
+        raise LookupError("The job has no row. Send the task with using(id=jobs.create()).")
+
     sales: list[int] = []
     for month in range(1, 13):
         percent = 100 * len(sales) // 12
