@@ -34,18 +34,54 @@ Usage: dict "policy" POLICY "name" QUEUE_NAME "queue" QUEUE
 {{- end -}}
 
 {{/*
-Prints "true" unless one of RabbitMQ's patterns is sure not to match a name. Go has no lookarounds.
-So the usual one, a leading ^(?!...), is evaluated separately, and any other counts as satisfied.
+Prints "true" unless one of RabbitMQ's patterns is sure not to match a name. Go has no lookarounds,
+such as (?!...), so each is evaluated separately. One in a group or in an alternative counts as
+satisfied, and a pattern that Go can't compile counts as a match.
 Usage: dict "pattern" PATTERN "name" NAME
 */}}
 {{- define "rabbitmq-workers.pattern.mayMatch" -}}
   {{- $body := `(?:\\.|[^()\\]|\((?:\\.|[^()\\])*\))*` -}}
-  {{- $leading := printf `^\^\(\?!(%s)\)[^|]*$` $body -}}
-  {{- $excluded := regexReplaceAll $leading .pattern "^(?:${1})" -}}
-  {{- $isExcluded := and (regexMatch $leading .pattern) (regexMatch $excluded .name) -}}
+  {{- $lookaround := printf `\(\?<?[=!]%s\)` $body -}}
+  {{- $parts := regexSplit $lookaround .pattern -1 -}}
+  {{- $plain := join "" $parts -}}
 
   {{- /* "|PATTERN" matches the empty string unless it fails to compile. */ -}}
-  {{- $plain := regexReplaceAll (printf `\(\?<?[=!]%s\)` $body) .pattern "" -}}
   {{- $compiles := regexMatch (print "|" $plain) "" -}}
-  {{- if and (not $isExcluded) (or (regexMatch $plain .name) (not $compiles)) }}true{{ end -}}
+  {{- $mayMatch := or (regexMatch $plain .name) (not $compiles) -}}
+
+  {{- $hasAlternatives := regexReplaceAll (printf `\(%s\)` $body) $plain "" | contains "|" -}}
+  {{- $hasFlags := regexMatch `\(\?[a-z]` $plain -}}
+  {{- if and $compiles (not $hasAlternatives) (not $hasFlags) -}}
+    {{- range $i, $text := regexFindAll $lookaround .pattern -1 -}}
+      {{- $mayMatch = and $mayMatch (include "rabbitmq-workers.pattern.mayHold" (dict
+            "before" (slice $parts 0 (add1 $i) | join "")
+            "lookaround" $text
+            "after" (slice $parts (add1 $i) | join "")
+            "name" $.name)) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if $mayMatch }}true{{ end -}}
+{{- end -}}
+
+{{/*
+Prints something if a lookaround may hold at a place in a name where the rest of its pattern fits.
+Usage: dict "before" PATTERN "lookaround" PATTERN "after" PATTERN "name" NAME
+*/}}
+{{- define "rabbitmq-workers.pattern.mayHold" -}}
+  {{- $kind := regexFind `^\(\?<?[=!]` .lookaround -}}
+  {{- $group := print "(?:" (trimPrefix $kind .lookaround) -}}
+  {{- $length := splitList "" .name | len -}}
+
+  {{- if not (regexMatch (print "|" .before $group) "") -}}
+    true
+  {{- else -}}
+    {{- range $place := until (add1 $length | int) -}}
+      {{- $head := printf "^.{%d}" $place -}}
+      {{- $tail := printf ".{%d}$" (sub $length $place) -}}
+      {{- if and (regexMatch (print $.before $tail) $.name) (regexMatch (print $head $.after) $.name) -}}
+        {{- $test := contains "<" $kind | ternary (print $group $tail) (print $head $group) -}}
+        {{- if eq (regexMatch $test $.name) (hasSuffix "=" $kind) }}true{{ end -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}

@@ -66,7 +66,8 @@ Usage: dict "name" QUEUE_NAME "queue" QUEUE "key" POLICY_NAME "definition" DEFIN
   {{- else if and $needsKey (not (hasKey $route "dead-letter-routing-key")) }}
     {{- $missing = "dead-letter-routing-key" }}
   {{- end }}
-  {{- if and $missing (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) }}
+  {{- $hasDeadLetters := or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue }}
+  {{- if and $missing $hasDeadLetters (dig "adopt" true .queue) }}
     - policies.{{ .key }} overrides the chart's policy for the queue {{ .name }} and has no
       {{ $missing }}, so failed messages would be lost. Move its settings to queues.{{ .name }} or
       to queueDefaults. If it is meant for other queues, set policies.{{ .key }}.priority to 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
@@ -77,11 +78,13 @@ def test_policy_that_would_lose_messages_is_refused(
         policy("^mails", TTL),
         policy("^(?!test).*", TTL),
         policy(r"^legacy\.(?!x)", TTL),
+        policy(r"^(?!.*\.(dead$|delay\.))", ROUTE | {"delivery-limit": 9, "overflow": "drop-head"}),
         policy(".*", TTL, applyTo="exchanges"),
         policy(".*", TTL, vhost="other") | {"vhosts": ["other"]},
         policy("^test$", TTL) | {"queueDefaults": {"deadLetter": {"enabled": False}}},
         policy("^test$", TTL)
         | {"queues": {"test": {"arguments": {"x-dead-letter-exchange": "test.dead"}}}},
+        policy("^jobs$", TTL) | {"queues": {"jobs": {"type": "classic", "adopt": False}}},
         policy(".*", {"delivery-limit": 3}, 0),
         policy("dead$", {"delivery-limit": -1}),
         policy("dead$", TTL),
@@ -104,3 +107,34 @@ def test_harmful_policy_is_accepted_where_a_safe_one_outranks_it(render: Render)
 
     values["policies"]["safe"]["priority"] = 1
     assert refusals(render, values)
+
+
+@pytest.mark.parametrize(
+    "pattern",
+    [
+        r"^test(?!\.)",
+        r"^test(?!\.delay)",
+        r"^t.*(?!\.dead)",
+        r"^(?!amq\.)(?!.*\.dead$).*",
+        r"^(?!amq\.)(?!.*\.delay\.).*",
+        r"^(?!.*\.(dead|delay\..*)$)",
+        r"^(?!test)(a|.*)",
+        r"^(?!test)a|dead",
+        r"^(x(?!y)|test)",
+        r"^(?=legacy)",
+        r"^(?=test)",
+        r"^test.*(?<!\.dead)$",
+        r"(?<=\.)dead",
+        r"(?<=_)dead",
+        r"(?i)^TEST(?!X)\.DEAD",
+    ],
+)
+def test_pattern_with_a_lookaround_is_refused_only_if_it_matches_the_dead_letter_queue(
+    render: Render, pattern: str
+) -> None:
+    values = policy(pattern, ROUTE | {"delivery-limit": 9})
+
+    if re.search(pattern, "test.dead"):
+        assert "dead letters in test.dead" in refusals(render, values)[0]
+    else:
+        assert render(values).manifests
