@@ -114,6 +114,17 @@ password and permissions.
         users.{{ $name }}.existingSecret to its name
     {{- end }}
   {{- end }}
+
+  {{- /* With both of the administrator's keys, the workers connect as the administrator on purpose. */}}
+  {{- $administrator := .facts.users.administrator.credentials }}
+  {{- range $role, $user := pick .facts.users "worker" "scaler" }}
+    {{- $key := $user.credentials.passwordKey }}
+    {{- if and (hasKey $privileged $key) (not (deepEqual $user.credentials $administrator)) }}
+      - broker.auth.secretKeys.{{ $role }}Password is {{ $key }}, so the {{ $role }} user would get
+        {{ get $privileged $key }}. Add a key with another password to the Secret {{ $auth.secret }},
+        and name that key instead
+    {{- end }}
+  {{- end }}
 {{- end -}}
 
 {{/*

@@ -126,3 +126,22 @@ def test_user_whose_password_gives_administrator_access_is_refused_until_it_has_
         "broker.auth.secretKeys.password=admin-password,broker.auth.secretKeys.erlangCookie=cookie",
     ):
         assert render_with(*shared, cure).manifests
+
+
+@pytest.mark.parametrize("key", ["password", "erlang-cookie"])
+def test_workers_password_that_gives_administrator_access_is_refused(
+    render_with: Render, key: str
+) -> None:
+    sets = f"broker.auth.existingSecret=shop,broker.auth.secretKeys.workerPassword={key}"
+
+    (refusal,) = refusals(render_with, sets)
+
+    assert refusal.startswith("broker.auth.secretKeys.workerPassword is ")
+
+
+def test_workers_may_connect_as_the_administrator_on_purpose(render_with: Render) -> None:
+    assert render_with(
+        "broker.auth.existingSecret=shop",
+        "broker.auth.secretKeys.workerUsername=username",
+        "broker.auth.secretKeys.workerPassword=password",
+    ).manifests
