@@ -47,3 +47,19 @@ application's bindings and users.
     {{- end }}
   {{- end }}
 {{- end -}}
+
+{{/*
+Reports a forgotten values file in a release without workers, where no sample gives it away: the
+release has bindings, and the new values have no queue and no exchange.
+*/}}
+{{- define "rabbitmq-workers.checks.forgottenBindings" -}}
+  {{- $hasContent := or .facts.workers .Values.queues .Values.exchanges .Values.broker.definitions.existingSecret }}
+  {{- if and .Release.IsUpgrade .facts.hasReconciler (not $hasContent) }}
+    {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
+    {{- if (dig "data" "desired.json" "{}" $state | fromJson).bindings }}
+      - these values have no queues and no exchanges, so the upgrade would delete every binding of the
+        release. A values file is probably missing. Pass all your values. To delete the bindings on
+        purpose, keep the queues and exchanges for one more upgrade, without their `bindings`
+    {{- end }}
+  {{- end }}
+{{- end -}}

@@ -16,8 +16,9 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks" -}}
-  {{- /* This comes first, because a forgotten values file also causes other errors. */}}
+  {{- /* These come first, because a forgotten values file also causes other errors. */}}
   {{- include "rabbitmq-workers.checks.samples" . }}
+  {{- include "rabbitmq-workers.checks.forgottenBindings" . }}
 
   {{- if .Values.broker.enabled }}
     {{- include "rabbitmq-workers.checks.broker" . }}
