@@ -28,6 +28,7 @@ class Command:
     folder: Path
     shows: str = ""
     env: Mapping[str, str] = field(default_factory=dict)
+    exit_code: int = 0
 
 
 @dataclass(frozen=True)
@@ -46,7 +47,7 @@ class Cost:
 def cost(*commands: Command) -> Cost:
     """Run commands in parallel, and return their total cost.
 
-    Raises ChartproofError if a command fails or doesn't print its expected text.
+    Raises ChartproofError if a command has another exit code or output than expected.
     """
     usages = []
     with ExitStack() as outputs, Peaks() as peaks:
@@ -54,7 +55,9 @@ def cost(*commands: Command) -> Cost:
         started = []
         for command in commands:
             output = outputs.enter_context(TemporaryFile())
-            started.append((command, output, _start(command, output.fileno())))
+            process = _start(command, output.fileno())
+            peaks.roots.append(process.pid)
+            started.append((command, output, process))
         for _command, _output, process in started:
             # Popen.wait doesn't return the resource usage.
             _, status, usage = os.wait4(process.pid, 0)
@@ -64,7 +67,7 @@ def cost(*commands: Command) -> Cost:
         for command, output, process in started:
             output.seek(0)
             said = output.read().decode(errors="replace")
-            if process.returncode or command.shows not in said:
+            if process.returncode != command.exit_code or command.shows not in said:
                 words = [str(word) for word in command.words]
                 raise ChartproofError(failure(words, process.returncode, said))
     return Cost(
@@ -75,9 +78,10 @@ def cost(*commands: Command) -> Cost:
 
 
 class Peaks:
-    """Samples the peak memory of this process's descendants, twenty times a second."""
+    """Samples the peak memory of processes and their descendants, twenty times a second."""
 
     def __init__(self) -> None:
+        self.roots: list[int] = []
         self._in_kb: dict[int, int] = {}
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._look)
@@ -96,7 +100,7 @@ class Peaks:
 
     def _look(self) -> None:
         while not self._ended.wait(0.05):
-            for process in descendants(os.getpid()):
+            for process in (each for root in self.roots for each in (root, *descendants(root))):
                 # VmHWM is the peak so far, so sampling misses only a process's last 50 ms.
                 with suppress(OSError):
                     status = Path(f"/proc/{process}/status").read_text()

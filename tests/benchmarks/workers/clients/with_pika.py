@@ -3,28 +3,37 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
+from itertools import islice
 from typing import Any
 
 import pika
 from clients.meter import METER, PREFETCH, QUEUE, URL, WAIT, fail
-from clients.payload import ORDER, Order
+from clients.payload import ORDER, Order, large_bodies
 
 PERSISTENT = pika.BasicProperties(delivery_mode=2, content_type="application/json")
 
 
 def publish(window: int) -> None:
     """Publish continuously, with up to `window` messages awaiting their confirms."""
+    _publish(iter(ORDER.model_dump_json, None), window)
 
+
+def publish_large(count: int) -> None:
+    """Publish a list of large bodies, with a window that keeps pika's buffer small."""
+    _publish(iter(large_bodies(count)), window=4)
+
+
+def _publish(bodies: Iterator[str | bytes], window: int) -> None:
     def begin(channel: Any) -> None:
         unconfirmed: deque[int] = deque()
         tag = 0
 
         def fill(_frame: object = None) -> None:
             nonlocal tag
-            while len(unconfirmed) < window:
-                channel.basic_publish("", QUEUE, ORDER.model_dump_json(), PERSISTENT, True)
+            for body in islice(bodies, window - len(unconfirmed)):
+                channel.basic_publish("", QUEUE, body, PERSISTENT, True)
                 tag += 1
                 unconfirmed.append(tag)
 
@@ -66,6 +75,37 @@ def consume(waits: int) -> None:
             channel.basic_consume(QUEUE, delivered)
 
         channel.basic_qos(prefetch_count=PREFETCH, callback=ready)
+
+    _run(begin)
+
+
+def relay(_unused: int) -> None:
+    """Publish each message again, and wait for the confirm before taking the next one."""
+
+    def begin(channel: Any) -> None:
+        waiting: deque[tuple[int, bytes]] = deque()
+
+        def publish_first() -> None:
+            body = Order.model_validate_json(waiting[0][1]).model_dump_json()
+            channel.basic_publish("", f"{QUEUE}.next", body, PERSISTENT, True)
+
+        def delivered(_channel: object, method: Any, _properties: object, body: bytes) -> None:
+            waiting.append((method.delivery_tag, body))
+            if len(waiting) == 1:
+                publish_first()
+
+        def confirmed(frame: Any) -> None:
+            if frame.method.NAME != "Basic.Ack":
+                fail()
+            channel.basic_ack(waiting.popleft()[0])
+            METER.count()
+            if waiting:
+                publish_first()
+
+        channel.add_on_return_callback(fail)
+        channel.confirm_delivery(confirmed)
+        channel.basic_qos(prefetch_count=PREFETCH)
+        channel.basic_consume(QUEUE, delivered)
 
     _run(begin)
 

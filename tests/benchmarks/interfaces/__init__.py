@@ -1,0 +1,1 @@
+"""The benchmark of every command, and of every way to send or handle a message."""
