@@ -112,7 +112,7 @@ class Bench:
 
         def run() -> Cost:
             self._fill(count)
-            cost(self._command("run", "clients.interfaces:reject", count=count, prefetch=PREFETCH))
+            cost(self._command("run", "clients.interfaces:reject", idle_exit=1, prefetch=PREFETCH))
             self._check_depth(DEAD, count)
             return cost(self._command("dead", *words))
 
