@@ -223,7 +223,7 @@ def test_requirements_on_an_image_add_only_what_it_lacks(
     [
         ("sqlalchemi>=2", "has no package sqlalchemi: correct requirements.txt"),
         ("windows-only", "has no wheel of windows-only for Python 3."),
-        ("workers", "needs `workers`, which on an index is somebody else's package"),
+        ("workers", "requirements.txt:1: remove `workers`, which is somebody else's package"),
         ("needs-workers", "needs `workers`, which on an index is somebody else's package"),
         ("rabbitmq-workers>=99", "needs another version of rabbitmq-workers"),
         ("needs-newer", "needs another version of rabbitmq-workers"),
