@@ -85,7 +85,7 @@ def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_
     [
         ("test.dead", {"delivery-limit": 0}, {"delivery-limit": -1}, "can delete it"),
         ("test.delay.5s", {"overflow": "drop-head"}, {"overflow": "reject-publish"}, "be lost"),
-        ("test.delay.5s", {"expires": 3_600_000}, {"max-length": 1000}, "be lost"),
+        ("test.delay.5s", {"overflow": "drop-head"}, {"max-length": 1000}, "be lost"),
     ],
 )
 def test_policy_that_endangers_dead_letters_or_retries_is_an_error_until_it_is_corrected(

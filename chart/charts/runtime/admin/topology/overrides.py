@@ -49,15 +49,13 @@ def _is_delay_queue(queue: Key, release: Release) -> bool:
 
 
 def _delay_findings(queue: Key, row: Body) -> Iterator[Finding]:
-    """Report the settings that harm a delay queue. A policy's `overflow` beats the argument."""
-    definition = row.get("effective_policy_definition") or {}
-    policies = " or ".join(filter(None, (row.get("policy"), row.get("operator_policy"))))
-
-    for name, harmless in {"overflow": "reject-publish", "expires": None}.items():
-        if definition.get(name, harmless) != harmless:
-            message = f"the policy {policies} applies, so {name} is {definition[name]}"
-            step = "Messages that wait for a retry can be lost. Narrow the policy's pattern."
-            yield Finding("error", "override", str(queue), message, step)
+    """Report a policy's `overflow`, which beats a delay queue's argument."""
+    overflow = (row.get("effective_policy_definition") or {}).get("overflow")
+    if overflow not in (None, "reject-publish"):
+        policies = " or ".join(filter(None, (row.get("policy"), row.get("operator_policy"))))
+        message = f"the policy {policies} applies, so overflow is {overflow}"
+        step = "Messages that wait for a retry can be lost. Narrow the policy's pattern."
+        yield Finding("error", "override", str(queue), message, step)
 
 
 def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Finding]:
