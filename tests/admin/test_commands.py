@@ -263,6 +263,21 @@ def test_doctor_names_a_dead_letter_queue_of_another_name_exactly() -> None:
     assert "workers dead list failed --exact" in repr(finding)
 
 
+@pytest.mark.parametrize(
+    ("stuck", "publish_rate", "expected"),
+    [(5, 450.0, []), (5, 0.0, ["stuck"]), (900, 450.0, ["stuck"])],
+)
+def test_doctor_tells_stuck_retries_from_those_that_are_leaving_a_busy_delay_queue(
+    stuck: int, publish_rate: float, expected: list[str]
+) -> None:
+    queue = Queue("/", "pay.delay.5s", "quorum", "running", 0, 0, 0, 0, 0, publish_rate, 0.0, 1, 1)
+    queue = replace(queue, delays_for="pay", stuck=stuck)
+
+    findings = queue_findings(queue, Release("shop", "mq-broker", ["a"]))
+
+    assert [finding.code for finding in findings] == expected
+
+
 def test_doctor_fails_for_a_queue_with_a_replica_offline() -> None:
     stream = Queue("/", "events", "stream", "running", 0, 0, 0, 0, 0, 0.0, 0.0, 3, 1)
     (finding,) = queue_findings(stream, Release("shop", "mq-broker", ["a", "b", "c"]))

@@ -257,7 +257,9 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         step = f"Narrow the pattern of that policy or operator policy: {policies}"
         yield Finding("error", "expires", subject, message, step)
 
-    if queue.stuck:
+    # In a busy delay queue, a few messages are always on their way out.
+    is_in_transit = queue.delays_for and queue.stuck < queue.publish_rate
+    if queue.stuck and not is_in_transit:
         message = f"{queue.stuck} messages can't leave for {queue.route}"
         step = (
             "If they stay, that route leads to no queue, or to one that is full or down. Correct"
