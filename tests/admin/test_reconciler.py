@@ -8,8 +8,9 @@ from typing import Any
 import pytest
 from pika.exceptions import AMQPError
 
-from admin.common.errors import InputError, LoginError
+from admin.common.errors import ApiError, InputError, LoginError, UnreachableError
 from admin.common.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
+from admin.common.management import Management
 from admin.common.settings import RECONCILER_USER
 from admin.reconciler import reconciler
 from tests.support.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values, expected_pause
@@ -610,3 +611,19 @@ def test_keda_user_sees_queue_lengths_and_can_change_nothing(deployment: Deploym
     connected = deployment.broker.connection("scaler", "s")
     with pytest.raises(AMQPError, match="ACCESS_REFUSED"), connected as connection:
         connection.channel().basic_get("test")
+
+
+@pytest.mark.parametrize("error", [ApiError(500, "crashed"), UnreachableError("timed out")])
+def test_upgrade_passes_even_if_the_queues_statistics_cannot_be_read(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch, error: Exception
+) -> None:
+    get = Management.get
+
+    def get_without_statistics(api: Management, path: str) -> Any:
+        if "messages_dlx" in path:
+            raise error
+        return get(api, path)
+
+    monkeypatch.setattr(Management, "get", get_without_statistics)
+
+    assert deployment.upgrade(app()) == []

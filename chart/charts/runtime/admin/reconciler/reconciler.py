@@ -11,7 +11,7 @@ from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
 from admin.common import dead_letters
 from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
-from admin.common.errors import AdminError, ApiError, InputError
+from admin.common.errors import AdminError, ApiError, InputError, UnreachableError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
 from admin.common.management import Management, list_path, log_in, path
@@ -349,7 +349,7 @@ def _find_stuck(api: Management, release: Release, plan: Plan) -> list[Body]:
     """Return the release's queues that hold dead letters. RabbitMQ's own metrics can't tell."""
     try:
         rows = api.get(f"{list_path('queues', release)}?columns={dead_letters.COLUMNS}")
-    except ApiError:  # A queue's odd argument breaks the list, and must not fail the pass.
+    except (ApiError, UnreachableError):  # One odd or silent queue must not fail the pass.
         return []
 
     stuck = filter(dead_letters.count_stuck, rows)
