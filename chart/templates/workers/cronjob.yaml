@@ -129,7 +129,11 @@ Usage: dict "env" MAP "mounts" LIST
       {{- $texts = print $texts (get $.env . | toJson) -}}
     {{- end -}}
     {{- range regexFindAll `\$\([^()"]+\)` (replace "$$" "" $texts) -1 -}}
-      {{- $names = append $names (trimAll "$()" .) | uniq -}}
+      {{- $name := trimAll "$()" . -}}
+      {{- $isFromKubernetes := and (regexMatch "^KUBERNETES_(SERVICE_|PORT)" $name) (not (hasKey $.env $name)) -}}
+      {{- if not $isFromKubernetes -}}
+        {{- $names = append $names $name | uniq -}}
+      {{- end -}}
     {{- end -}}
   {{- end -}}
   {{- toJson $names -}}

@@ -117,6 +117,7 @@ def test_tick_keeps_the_variables_that_its_own_variables_and_mounts_refer_to(
         "PROXY_LOGIN": "me:$(PROXY_PASSWORD)",
         "PROXY_PASSWORD": password,
         "MQ_TLS_CA": "/ca/$$(THEIRS).crt",
+        "NO_PROXY": "$(KUBERNETES_SERVICE_HOST),.svc",
         "ZONE": "north",
     }
     consumer = {
