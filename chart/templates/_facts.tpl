@@ -171,7 +171,8 @@ of them must work with another broker during this upgrade, which includes a brok
 
 {{/*
 version: the RabbitMQ version to install; empty if unknown.
-isBefore43: whether it is known to be older than 4.3, whose classic queues have no consumer timeout.
+isBefore43: whether that version is known to be older than 4.3, which ended the consumer timeout of
+classic queues. It says nothing about an external broker.
 */}}
 {{- define "rabbitmq-workers.facts.version" -}}
   {{- $tag := .Values.broker.image.tag | default .Chart.AppVersion -}}

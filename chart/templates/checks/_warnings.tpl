@@ -127,7 +127,7 @@ don't do what they seem to.
 
       {{- $timeout := dig $queue "timeoutSeconds" 0 $.Values.queues | default $worker.componentValues.timeoutSeconds }}
       {{- $limit := dig $queue "consumerTimeoutSeconds" 0 $.facts.queues | int }}
-      {{- $isEnforced := or $.facts.isBefore43 (ne (dig $queue "type" "" $.facts.queues) "classic") }}
+      {{- $isEnforced := or $.facts.isShared $.facts.isBefore43 (ne (dig $queue "type" "" $.facts.queues) "classic") }}
       {{- if and $limit $isEnforced (gt (int $timeout) $limit) }}
         {{- $setting := dict "root" $ "name" $queue "key" "consumerTimeoutSeconds" }}
         WARNING: {{ include "rabbitmq-workers.queue.path" $setting }} is {{ $limit }}, so RabbitMQ takes a
@@ -164,7 +164,7 @@ to a queue, so one with a higher priority removes the chart's consumer timeout.
     {{- $scope := dict "root" $ "name" $name "queue" $queue }}
     {{- range $key, $policy := include "rabbitmq-workers.policies.obeyed" $scope | fromJson }}
       {{- $dropsTimeout := and $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
-      {{- $isEnforced := or $.facts.isBefore43 (ne $queue.type "classic") }}
+      {{- $isEnforced := or $.facts.isShared $.facts.isBefore43 (ne $queue.type "classic") }}
       {{- if and $dropsTimeout $isEnforced (gt (int .priority) 0) }}
         WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has
           no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow

@@ -229,6 +229,14 @@ def test_classic_queue_gets_a_warning_about_the_consumer_timeout_only_before_rab
     assert len([text for text in found if re.search("consumer-?timeout", text, re.I)]) == count
 
 
+def test_classic_queue_on_a_broker_of_unknown_version_gets_the_consumer_timeout_warning(
+    render_with: Render,
+) -> None:
+    classic = "queues.test.type=classic,queues.test.consumerTimeoutSeconds=2000"
+    found = warnings(render_with(IMAGE, SHARED, LONG_JOB, classic))
+    assert any("consumerTimeoutSeconds is 2000" in text for text in found)
+
+
 @pytest.mark.parametrize(
     ("exposed", "advice"),
     [(INGRESS, "backend-protocol: HTTPS"), (ROUTE, "BackendTLSPolicy")],
