@@ -165,6 +165,7 @@ def test_notes_for_30_queues_and_workers_list_ten_and_count_the_rest(render: Ren
     policy = {"pattern": "ed$", "priority": 1, "definition": route | {"message-ttl": 1}}
     defaults = {"type": "classic", "consumerTimeoutSeconds": 3600}
     values = {"workers": workers, "queueDefaults": defaults, "policies": {"ttl": policy}}
+    values["broker"] = {"image": {"tag": "4.2.5"}}  # Its classic queues have a consumer timeout.
 
     notes = render(values | {"consumer": {"enabled": False}}).notes
 
