@@ -145,7 +145,8 @@ def test_chart_sets_no_unknown_variable(release: Release, worker: str) -> None:
         *release.get("Secret", worker).body["stringData"],
         *(variable["name"] for variable in container(pod(release, worker), worker)["env"]),
     }
-    assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= set(variables())
+    known = {*variables(), "MQ_HINT_KIND"}  # variables() leaves out the chart's hints.
+    assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= known
 
 
 def test_audit_applies_to_producer_and_consumer(render: Render) -> None:
