@@ -7,16 +7,26 @@ import copy
 import os
 import threading
 import weakref
+from collections import deque
 from collections.abc import Awaitable, Callable, Iterable
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache, partial
 from random import Random
-from typing import Protocol, Self, Unpack
+from time import time
+from typing import NamedTuple, Protocol, Self, Unpack
 
-from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
-from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender, route_to_queue
+from rabbitmq_workers import delays
+from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED, BackgroundPublisher
+from rabbitmq_workers.amqp.confirm import Confirm, waiting_tasks
+from rabbitmq_workers.amqp.encoding import (
+    ITERABLE_PAYLOADS,
+    Draft,
+    check_text,
+    draft_message,
+    finish_message,
+)
+from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Body, Outgoing, Payload, Properties, Publishing
 from rabbitmq_workers.settings import load_connection, publisher_app_id, publisher_traces
@@ -38,6 +48,14 @@ replacements: list[Replacement] = []
 """For `rabbitmq_workers.testing`: the last sender here gets all that the process publishes."""
 replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
 """For `rabbitmq_workers.testing`: captures what a handler publishes, even after its test."""
+
+
+class Route(NamedTuple):
+    """Where the messages of one call go."""
+
+    key: str
+    exchange: str
+    mandatory: bool
 
 
 class Publisher:
@@ -65,6 +83,8 @@ class Publisher:
     def __init__(self, url: str | None = None) -> None:
         self._settings = partial(load_connection, url)
         self._by_process: dict[object, BackgroundPublisher] = {}
+        self._step = MAX_UNCONFIRMED
+        """How many messages of a list to hand to the sender at once."""
 
     def __enter__(self) -> Self:
         return self
@@ -112,9 +132,8 @@ class Publisher:
             publish({"id": 1}, "order.placed", exchange="shop", id="order-1")
             ```
         """
-        self._publish(
-            [_with_properties(body, properties)], routing_key, exchange, mandatory, timeout
-        )
+        route = _check_route(routing_key, exchange, mandatory)
+        self._publish([_with_properties(body, properties)], route, timeout)
 
     def publish_many(
         self,
@@ -155,7 +174,7 @@ class Publisher:
                 f" {type(messages).__name__}. To send one message, use publish()."
             )
 
-        self._publish(list(messages), routing_key, exchange, mandatory, timeout)
+        self._publish(list(messages), _check_route(routing_key, exchange, mandatory), timeout)
 
     async def publish_async(
         self,
@@ -180,16 +199,26 @@ class Publisher:
             asyncio.run(publish_async({"id": 1}, "orders"))
             ```
         """
+        route = _check_route(routing_key, exchange, mandatory)
         message = _with_properties(body, properties)
-        [publication] = self._encode([message], routing_key, exchange, mandatory)
+        [publication] = self._finish([self._draft(message, route)], route)
         self._sender.send([publication])
         if replacements:
             await replacements[-1].after_send_async()
 
+        confirm = publication.confirm
+        tasks = waiting_tasks(asyncio.get_running_loop())
+        woken = tasks.add(confirm, timeout)
         try:
-            await self._wait_async(publication.confirm, timeout)
+            await woken
+        finally:
+            tasks.remove(woken)
+            confirm.cancel()
+
+        try:
+            self._check_answer(confirm, timeout)
         except PublishError as error:
-            error.unconfirmed = [_with_id(message, publication)]
+            error.unconfirmed = [_with_id(message, publication.message.id)]
             raise
 
     def close(self) -> None:
@@ -217,104 +246,90 @@ class Publisher:
                 weakref.finalize(self, created.close)
         return self._by_process[key]
 
-    def _publish(
-        self,
-        bodies: list[Body],
-        routing_key: str,
-        exchange: str,
-        mandatory: bool,
-        timeout: float | None,
-    ) -> None:
-        publications = self._encode(bodies, routing_key, exchange, mandatory)
-        self._sender.send(publications)
-        if replacements:
-            replacements[-1].after_send()
+    def _publish(self, bodies: list[Body], route: Route, timeout: float | None) -> None:
+        """Check every message first, and then send them in steps, which bounds the memory."""
+        drafts = [self._draft(body, route) for body in bodies]
+        step, sender = self._step, self._sender
+        sent: deque[Publication] = deque()
+        end = 0
 
         try:
-            self._wait(publications, timeout)
-        except PublishError as error:
-            error.unconfirmed = [
-                _with_id(body, publication)
-                for body, publication in zip(bodies, publications, strict=True)
-                if publication.confirm.is_cancelled or publication.confirm.error
-            ]
-            raise
+            while end < len(drafts):
+                self._wait(sent, timeout, leave=step)
+                publications = self._finish(drafts[end : end + step], route)
+                sent += publications
+                end += len(publications)
+                sender.send(publications)
 
-    def _encode(
-        self, messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
-    ) -> list[Publication]:
-        check_text("routing key", routing_key, least=0)
-        check_text("exchange name", exchange, least=0)
-
-        app_id = publisher_app_id()
-        traces = publisher_traces()
-        publications = []
-        for message in messages:
-            if exchange and isinstance(message, Publishing) and message.delay is not None:
-                raise BadMessageError(
-                    f"A message to the exchange {exchange!r} can't have a delay. Remove the delay,"
-                    " or publish the message directly to each queue."
-                )
-
-            outgoing = self._encode_message(message, app_id)
-            if traces:
-                outgoing = trace_publish(outgoing, exchange, routing_key)
-
-            if exchange:
-                publications.append(Publication(outgoing, routing_key, exchange, mandatory))
-            else:
-                publications.append(route_to_queue(outgoing, routing_key, mandatory))
-            if isinstance(message, Publishing):
-                publications[-1].delay = message.delay
-        return publications
-
-    def _encode_message(self, message: Body, app_id: str) -> Outgoing:
-        return encode_message(message, _new_id(), app_id)
-
-    def _wait(self, publications: list[Publication], timeout: float | None) -> None:
-        try:
-            for publication in publications:
-                confirm = publication.confirm
-                if not confirm.wait(timeout):
-                    raise self._timeout_error(timeout)
-                if confirm.error:
-                    # A copy, since callers may share the error. Also, the original would form
-                    # a reference cycle with this frame, and keep the caller's variables alive.
-                    raise copy.copy(confirm.error)
-        except BaseException:
+            if replacements:
+                replacements[-1].after_send()
+            self._wait(sent, timeout)
+        except BaseException as error:
             # Don't send after the caller has given up. Cancel from the end, so that the I/O thread
             # can't skip one message and then send a later one.
-            for publication in reversed(publications):
+            for publication in reversed(sent):
                 publication.confirm.cancel()
+            if isinstance(error, PublishError):
+                error.unconfirmed = _find_unconfirmed(bodies[end - len(sent) :], sent)
             raise
 
-    async def _wait_async(self, confirm: Confirm, timeout: float | None) -> None:
-        """Wait with one plain future: `asyncio.timeout` and `wrap_future` cost much more."""
-        loop = asyncio.get_running_loop()
-        woken: asyncio.Future[None] = loop.create_future()
+    def _draft(self, body: Body, route: Route) -> Draft:
+        if route.exchange and isinstance(body, Publishing) and body.delay is not None:
+            raise BadMessageError(
+                f"A message to the exchange {route.exchange!r} can't have a delay. Remove the"
+                " delay, or publish the message directly to each queue."
+            )
 
-        def wake() -> None:
-            if not woken.done():
-                woken.set_result(None)
+        draft = draft_message(body)
+        if draft.headers and not route.exchange and delays.read_due_time(draft.headers) > time():
+            check_text("delay queue's name", max(delays.delay_queues(route.key), key=len))
+        return draft
 
-        timer = None if timeout is None else loop.call_later(timeout, wake)
-        try:
-            confirm.when_answered(partial(loop.call_soon_threadsafe, wake))
-            await woken
-        finally:
-            is_late = confirm.cancel()
-            if timer:
-                timer.cancel()
+    def _finish(self, drafts: list[Draft], route: Route) -> list[Publication]:
+        key, exchange, mandatory = route
+        app_id = publisher_app_id()
+        traces = publisher_traces()
 
-        if is_late:
-            raise self._timeout_error(timeout)
+        publications = []
+        for draft in drafts:
+            outgoing = self._finish_message(draft, app_id)
+            if traces:
+                outgoing = trace_publish(outgoing, exchange, key)
+
+            if exchange:
+                publication = Publication(outgoing, key, exchange, mandatory)
+            else:
+                publication = route_to_queue(outgoing, key, mandatory)
+            publication.delay = draft.given.delay
+            publications.append(publication)
+        return publications
+
+    def _finish_message(self, draft: Draft, app_id: str) -> Outgoing:
+        return finish_message(draft, _new_id(), app_id)
+
+    def _wait(self, sent: deque[Publication], timeout: float | None, leave: int = 0) -> None:
+        """Remove messages from the front as they are confirmed, until only `leave` remain."""
+        while len(sent) > leave:
+            confirm = sent[0].confirm
+            confirm.wait(timeout)
+            self._check_answer(confirm, timeout)
+            sent.popleft()
+
+    def _check_answer(self, confirm: Confirm, timeout: float | None) -> None:
+        if confirm.is_cancelled or not confirm.is_done:
+            raise UnconfirmedError(
+                f"{self._sender.stall_reason} The message was not confirmed within {timeout:g} s."
+            )
         if confirm.error:
+            # A copy, since callers may share the error. Also, the original would form
+            # a reference cycle with this frame, and keep the caller's variables alive.
             raise copy.copy(confirm.error)
 
-    def _timeout_error(self, timeout: float | None) -> UnconfirmedError:
-        return UnconfirmedError(
-            f"{self._sender.stall_reason} The message was not confirmed within {timeout:g} s."
-        )
+
+def _check_route(key: str, exchange: str, mandatory: bool) -> Route:
+    check_text("routing key", key, least=0)
+    check_text("exchange name", exchange, least=0)
+    return Route(key, exchange, mandatory)
 
 
 def _with_properties(body: Payload, properties: Properties) -> Body:
@@ -325,10 +340,20 @@ def _with_properties(body: Payload, properties: Properties) -> Body:
     return body
 
 
-def _with_id(body: Body, publication: Publication) -> Publishing:
-    """Return a message with the id that it was sent with, so that a duplicate can be detected."""
+def _find_unconfirmed(bodies: list[Body], sent: deque[Publication]) -> list[Publishing]:
+    """Return the bodies that got no confirm. `sent` has the publications of the first ones."""
+    unconfirmed = [
+        _with_id(body, publication.message.id)
+        for body, publication in zip(bodies, sent, strict=False)
+        if publication.confirm.is_cancelled or publication.confirm.error
+    ]
+    return unconfirmed + [_with_id(body, _new_id()) for body in bodies[len(sent) :]]
+
+
+def _with_id(body: Body, default_id: str) -> Publishing:
+    """Return a message with an id, so that a handler can detect a duplicate of it."""
     message = body if isinstance(body, Publishing) else Publishing(body)
-    return replace(message, id=publication.message.id)
+    return message if message.id else replace(message, id=default_id)
 
 
 def _new_id() -> str:

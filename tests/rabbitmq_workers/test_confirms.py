@@ -13,7 +13,8 @@ from pika.frame import Method
 from pika.spec import Basic, BasicProperties
 
 from rabbitmq_workers import RefusedError
-from rabbitmq_workers.amqp.publisher import Confirm, ConfirmingPublisher, Publication, Unconfirmed
+from rabbitmq_workers.amqp.confirm import Confirm, waiting_tasks
+from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication, Unconfirmed
 from rabbitmq_workers.message import Outgoing
 
 
@@ -47,6 +48,32 @@ def test_answer_that_came_first_survives_a_cancel_and_reaches_a_late_waiter() ->
     confirm.when_answered(partial(calls.append, None))
 
     assert (confirm.cancel(), confirm.error, calls) == (False, error, [None])
+
+
+def test_each_task_waits_for_its_own_answer_or_timeout() -> None:
+    ended: list[str] = []
+    confirms = {name: Confirm() for name in ("hour", "forever", "later", "soon", "cancelled")}
+
+    async def wait(name: str, seconds: float | None) -> None:
+        await waiting_tasks(asyncio.get_running_loop()).add(confirms[name], seconds)
+        ended.append(name)
+
+    async def scenario() -> None:
+        hour, forever, later, soon, cancelled = (
+            asyncio.create_task(wait(name, seconds))
+            for name, seconds in zip(confirms, (3600, None, 0.05, 0.01, 0.01), strict=True)
+        )
+        await asyncio.sleep(0)
+        cancelled.cancel()
+        await asyncio.gather(soon, later)
+        assert sorted(ended) == ["later", "soon"]
+
+        for name in ("cancelled", "soon", "forever", "hour"):
+            await asyncio.to_thread(confirms[name].answer)
+        await asyncio.gather(hour, forever)
+
+    asyncio.run(asyncio.wait_for(scenario(), 60))
+    assert ended[2:] == ["forever", "hour"]
 
 
 @given(

@@ -6,6 +6,7 @@ import sys
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
+from functools import lru_cache
 from time import time
 from typing import Any, NamedTuple
 
@@ -66,17 +67,39 @@ class BodyTypeError(BadMessageError):
         """The name of the value's type."""
 
 
+class Draft(NamedTuple):
+    """A valid message whose body is encoded. It takes much less memory than a finished one."""
+
+    body: bytes
+    content_type: str | None
+    type: str | None = None
+    content_encoding: str | None = None
+    headers: dict[str, Any] | None = None
+    given: Publishing = DEFAULTS
+    """The properties that the user has set, which override those of the body."""
+
+
 def encode_message(item: object, default_id: str, app_id: str | None = None) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
-    message, payload = DEFAULTS, item
-    if isinstance(item, Publishing):
-        message, payload = item, item.body
-        _check_properties(message)
+    return finish_message(draft_message(item), default_id, app_id)
 
-    body, content_type, kind, content_encoding = _encode_payload(payload)
+
+def draft_message(item: object) -> Draft:
+    """Check and encode a body or a Publishing. Raises BadMessageError."""
+    if not isinstance(item, Publishing):
+        return _encode_payload(item)
+
+    _check_properties(item)
+    body, content_type, kind, content_encoding, *_ = _encode_payload(item.body)
+    return Draft(body, content_type, kind, content_encoding, _encode_headers(item), item)
+
+
+def finish_message(draft: Draft, default_id: str, app_id: str | None) -> Outgoing:
+    """Give a draft its properties. This can't fail."""
+    body, content_type, kind, content_encoding, headers, message = draft
     properties = BasicProperties(
         content_type=message.content_type or content_type,
-        headers=_encode_headers(message),
+        headers=headers,
         delivery_mode=PERSISTENT if message.persistent else TRANSIENT,
         priority=message.priority,
         correlation_id=message.correlation_id,
@@ -124,36 +147,29 @@ def _encode_headers(message: Publishing) -> dict[str, Any] | None:
     return headers | {DUE_AT: encode_due_time(time() + seconds)}
 
 
-class _Encoded(NamedTuple):
-    body: bytes
-    content_type: str | None
-    type: str | None = None
-    content_encoding: str | None = None
-
-
-def _encode_payload(payload: object) -> _Encoded:
+def _encode_payload(payload: object) -> Draft:
     if isinstance(payload, Publishing):
         raise BadMessageError(
             "A Publishing can't be the body of a message. Pass it in a list to publish_many(), or"
             " pass its fields to publish() as arguments."
         )
     if isinstance(payload, str):
-        return _Encoded(_encode_text("body", payload), TEXT)
+        return Draft(_encode_text("body", payload), TEXT)
     if isinstance(payload, BINARY_PAYLOADS):
-        return _Encoded(bytes(payload), BINARY)
+        return Draft(bytes(payload), BINARY)
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
-        return _Encoded(payload.body, payload.content_type, payload.type, encoding)
+        return Draft(payload.body, payload.content_type, payload.type, encoding)
     if _is_model(payload):
         body = encode_json(payload, type(payload).__name__)
-        return _Encoded(body, JSON, type_of(type(payload)))
+        return Draft(body, JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
         if hasattr(payload, "getlist"):  # To search every body would slow down publishing.
             check_no_form(payload, "the body")
-        return _Encoded(encode_json(dict(payload), "dict"), JSON)
+        return Draft(encode_json(dict(payload), "dict"), JSON)
     if isinstance(payload, list):
         _check_list(payload)
-        return _Encoded(encode_json(payload, "list"), JSON)
+        return Draft(encode_json(payload, "list"), JSON)
 
     kind = type(payload).__name__
     raise BodyTypeError(
@@ -185,11 +201,16 @@ def _check_complete(payload: object) -> None:
         return
 
     model = type(payload)
-    if missing := model.model_fields.keys() - vars(payload).keys():
+    if missing := _field_names(model).difference(vars(payload)):
         raise BadMessageError(
             f"The {model.__name__} has no value for {', '.join(sorted(missing))}. If it is a"
             " database row that expired at a commit, send the row's id, or refresh the row first."
         )
+
+
+@lru_cache(maxsize=1024)
+def _field_names(model: type[BaseModel]) -> frozenset[str]:
+    return frozenset(model.model_fields)
 
 
 def _check_nested_rows(payload: object) -> None:

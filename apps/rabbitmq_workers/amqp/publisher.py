@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import copy
-import threading  # gevent may patch it after this import, so look its names up at each use.
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import takewhile
 from time import monotonic, time
@@ -17,7 +15,7 @@ from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
 from rabbitmq_workers import delays
-from rabbitmq_workers.amqp.encoding import check_text
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.headers import REPUBLISHED
 from rabbitmq_workers.message import Outgoing
@@ -25,66 +23,12 @@ from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 Item = TypeVar("Item")
 
+MAX_UNCONFIRMED_BYTES = 4 * 1024 * 1024
+"""Sending pauses once the unconfirmed bodies reach this size, because pika buffers their copies."""
 DECLARE = (
     "Check the {0}'s name. To create the {0}s that your app's handlers use, or that it names in"
     " app.declare_{0}(), deploy the app or run `workers dev`."
 )
-
-
-class Confirm:
-    """The broker's answer to one publish: like `concurrent.futures.Future`, but much cheaper.
-
-    It is thread-safe, and has one waiter.
-    """
-
-    __slots__ = ("_callback", "_gate", "_lock", "error", "is_cancelled", "is_done")
-
-    def __init__(self) -> None:
-        self.is_done = False
-        """True once it is answered or cancelled."""
-        self.is_cancelled = False
-        self.error: Exception | None = None
-        """Why the message was not confirmed: PublishError or ConfigError."""
-
-        self._callback: Callable[[], object] | None = None
-        self._lock = threading.Lock()
-        self._gate = threading.Lock()
-        """Locked until the answer arrives, so that `wait` can block on it."""
-        self._gate.acquire()
-
-    def answer(self, error: Exception | None = None) -> None:
-        """Wake the waiter, unless it has given up."""
-        with self._lock:
-            if self.is_done:
-                return
-            self.error = error
-            self.is_done = True
-
-        self._gate.release()
-        if self._callback:
-            with suppress(Exception):  # The waiter's event loop may be closed.
-                self._callback()
-
-    def cancel(self) -> bool:
-        """Give up, so that the message isn't sent any more. Returns False if it was answered."""
-        with self._lock:
-            if not self.is_done:
-                self.is_cancelled = self.is_done = True
-        return self.is_cancelled
-
-    def wait(self, seconds: float | None) -> bool:
-        """Block until the answer. Returns False after `seconds`."""
-        if self.is_done:
-            return True
-        return self._gate.acquire(timeout=-1 if seconds is None else max(seconds, 0))
-
-    def when_answered(self, callback: Callable[[], object]) -> None:
-        """Run a callback in the publisher's thread on the answer, or now if that has arrived."""
-        with self._lock:
-            if not self.is_done:
-                self._callback = callback
-                return
-        callback()
 
 
 @dataclass(eq=False, slots=True)
@@ -113,7 +57,6 @@ def route_to_queue(message: Outgoing, queue: str, mandatory: bool) -> Publicatio
         return Publication(message, queue, mandatory=mandatory)
 
     hop = delays.next_hop(queue, seconds)
-    check_text("delay queue's name", hop.queue)
     properties = copy.copy(message.properties)
     properties.expiration = hop.expiration
     return Publication(message._replace(properties=properties), hop.queue)
@@ -153,6 +96,7 @@ class ConfirmingPublisher:
         self._max_unconfirmed = max_unconfirmed
         self._metrics = metrics
         self._channel: Channel | None = None
+        self._unconfirmed_bytes = 0
         self._resend_singly = 0
         """How many messages to resend singly, to find the one that the broker refuses."""
 
@@ -173,7 +117,7 @@ class ConfirmingPublisher:
     def detach(self) -> None:
         """Forget a channel that is gone, and queue its unconfirmed messages again."""
         self._channel = None
-        self.resend(self.unconfirmed.take_all())
+        self.resend(self._take_unconfirmed())
 
     def resend(self, publications: Iterable[Publication]) -> None:
         """Queue messages to go first, with the same ids and marked as possible duplicates."""
@@ -183,7 +127,7 @@ class ConfirmingPublisher:
             self.waiting.appendleft(publication)
 
     def flush(self) -> None:
-        """Send waiting messages, up to the limit of unconfirmed messages."""
+        """Send waiting messages, up to the limits of unconfirmed messages and bytes."""
         channel = self._channel
         if channel is None or not channel.is_open:
             return
@@ -202,6 +146,7 @@ class ConfirmingPublisher:
             publication.sent_at = now
             self.unconfirmed.add(publication)
             body, properties = publication.message
+            self._unconfirmed_bytes += len(body)
             channel.basic_publish(
                 publication.exchange,
                 publication.routing_key,
@@ -216,10 +161,18 @@ class ConfirmingPublisher:
 
     @property
     def _has_room(self) -> bool:
-        return len(self.unconfirmed) < (1 if self._resend_singly else self._max_unconfirmed)
+        most = 1 if self._resend_singly else self._max_unconfirmed
+        return len(self.unconfirmed) < most and self._unconfirmed_bytes < MAX_UNCONFIRMED_BYTES
+
+    def _take_unconfirmed(self) -> list[Publication]:
+        self._unconfirmed_bytes = 0
+        return self.unconfirmed.take_all()
 
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
+        for publication in answered:
+            self._unconfirmed_bytes -= len(publication.message.body)
+
         if isinstance(frame.method, Basic.Nack):
             reason = (
                 "The broker refused the message, because its queue is full or has lost its quorum."
@@ -250,7 +203,7 @@ class ConfirmingPublisher:
         if not isinstance(error, ChannelClosedByBroker):
             return
 
-        sent = self.unconfirmed.take_all()
+        sent = self._take_unconfirmed()
         for publication in sent:
             publication.error = None
             if len(sent) == 1 or _matches_error(publication, error.reply_text):

@@ -10,9 +10,10 @@ from time import monotonic, time
 from typing import NamedTuple
 
 from rabbitmq_workers import delays, headers
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
-from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender
+from rabbitmq_workers.amqp.publisher import Publication, Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, count_failed_deliveries, identity
 from rabbitmq_workers.errors import BadMessageError

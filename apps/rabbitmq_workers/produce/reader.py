@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import logging
 import secrets
 from collections.abc import Generator, Iterable
@@ -10,14 +11,14 @@ from threading import Lock
 from time import monotonic, sleep
 from typing import Any
 
-from rabbitmq_workers.amqp.encoding import BodyTypeError, encode_message
+from rabbitmq_workers.amqp.encoding import BodyTypeError, Draft, finish_message
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.produce.rate import RateLimiter
-from rabbitmq_workers.publishing import Publisher
+from rabbitmq_workers.publishing import Publisher, Route
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
@@ -178,7 +179,9 @@ class NumberingPublisher(Publisher):
         super().__init__()
         self.instance = secrets.token_hex(6)
         self.number = 1
-        """The sequence number of the next message."""
+        """The sequence number of the next message to check."""
+        self._audit_numbers = itertools.count(1)
+        self._step = settings.max_unconfirmed
         self._max_body = settings.max_body
         self._audits = settings.audit
         self._producer = sender
@@ -187,16 +190,20 @@ class NumberingPublisher(Publisher):
     def _sender(self) -> Sender:
         return self._producer
 
-    def _encode_message(self, message: Body, app_id: str) -> Outgoing:
-        audit_id = f"{self.instance}-{self.number}"
-        outgoing = encode_message(message, audit_id, app_id)
-        if len(outgoing.body) > self._max_body:
+    def _draft(self, body: Body, route: Route) -> Draft:
+        draft = super()._draft(body, route)
+        if len(draft.body) > self._max_body:
             raise BadMessageError(
-                f"The body has {len(outgoing.body)} bytes, but MQ_MAX_BODY allows {self._max_body}."
+                f"The body has {len(draft.body)} bytes, but MQ_MAX_BODY allows {self._max_body}."
                 " Store large data elsewhere, and send its id in the message."
             )
 
         self.number += 1
+        return draft
+
+    def _finish_message(self, draft: Draft, app_id: str) -> Outgoing:
+        audit_id = f"{self.instance}-{next(self._audit_numbers)}"
+        outgoing = finish_message(draft, audit_id, app_id)
         if self._audits and outgoing.id != audit_id:
             return outgoing.with_headers({AUDIT_ID: audit_id})
         return outgoing

@@ -1,0 +1,87 @@
+"""`publish_many` with more messages or bytes than it sends at once."""
+
+from __future__ import annotations
+
+import tracemalloc
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import BadMessageError, Publisher, Publishing, RefusedError
+from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED
+from rabbitmq_workers.amqp.publisher import MAX_UNCONFIRMED_BYTES
+from tests.support.harness import WorkerHarness
+
+pytestmark = pytest.mark.needs("broker")
+
+MB = 1_000_000
+BODIES = [b"%d" % number for number in range(3 * MAX_UNCONFIRMED + 7)]
+
+
+@pytest.fixture
+def publisher(harness: WorkerHarness) -> Iterator[Publisher]:
+    with Publisher(harness.broker.url()) as publisher:
+        yield publisher
+
+
+def test_long_list_arrives_once_and_in_order(harness: WorkerHarness, publisher: Publisher) -> None:
+    publisher.publish_many(BODIES, harness.queue)
+
+    arrived = harness.fetch(harness.queue)
+    assert [body for _, body in arrived] == BODIES
+    assert len({properties.message_id for properties, _ in arrived}) == len(BODIES)
+
+
+@pytest.mark.parametrize("last", [7, Publishing(b"", priority=-1), Publishing(b"", delay=60)])
+def test_invalid_last_message_stops_all_the_others(
+    harness: WorkerHarness, publisher: Publisher, last: Any
+) -> None:
+    queue = harness.queue.ljust(250, "x")  # No room is left for the name of a delay queue.
+    harness.broker.declare(queue)
+
+    with pytest.raises(BadMessageError):
+        publisher.publish_many([*BODIES, last], queue)
+
+    publisher.publish(b"next", queue)
+    assert [body for _, body in harness.fetch(queue)] == [b"next"]
+    harness.broker.delete(queue)
+
+
+@pytest.mark.parametrize("room", [3, MAX_UNCONFIRMED, 2 * MAX_UNCONFIRMED + 3])
+def test_error_lists_every_message_that_has_not_arrived(
+    harness: WorkerHarness, publisher: Publisher, room: int
+) -> None:
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(harness.queue, x_max_length=room, x_overflow="reject-publish")
+
+    with pytest.raises(RefusedError) as caught:
+        publisher.publish_many(BODIES, harness.queue)
+
+    assert [message.body for message in caught.value.unconfirmed] == BODIES[room:]
+    assert len({message.id for message in caught.value.unconfirmed}) == len(BODIES) - room
+
+
+def test_body_larger_than_the_window_is_sent(harness: WorkerHarness, publisher: Publisher) -> None:
+    bodies = [b"a", bytes(MAX_UNCONFIRMED_BYTES + 1), bytes(MAX_UNCONFIRMED_BYTES), b"b"]
+
+    publisher.publish_many(bodies, harness.queue)
+
+    assert [body for _, body in harness.fetch(harness.queue)] == bodies
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("count", "size"), [(60, MB), (30_000, 10)])
+def test_list_needs_little_memory_beyond_its_bodies(
+    publisher: Publisher, count: int, size: int
+) -> None:
+    bodies = [bytes(size)] * count
+
+    tracemalloc.start()
+    try:
+        publisher.publish_many(bodies, "nowhere", mandatory=False, timeout=60)
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+
+    assert peak < 10 * MB
