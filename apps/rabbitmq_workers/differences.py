@@ -7,16 +7,18 @@ model, "7" to 7. A model or a dataclass is already complete, so its fields must 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
-from functools import lru_cache
+from functools import lru_cache, partial
+from math import isfinite
 from pathlib import PurePath
 from types import NoneType, UnionType
 from typing import (
     Annotated,
     Any,
     NamedTuple,
+    NewType,
     NotRequired,
     Required,
     Union,
@@ -31,6 +33,7 @@ from pydantic_core import to_json
 from rabbitmq_workers.payloads import is_record, unalias
 
 ARRAYS = (list, tuple, set, frozenset, deque)
+PLAIN = (str, dict, *ARRAYS)
 ABSENT = object()
 
 AMBIGUOUS = (
@@ -78,6 +81,12 @@ def _compare(place: Place, sent: Any, received: Any) -> Iterator[str]:
     if _are_equal(sent, received) or isinstance(sent, Iterator):  # Writing has used it up.
         return
 
+    difference = next(_compare_by_kind(place, sent, received), None)
+    if difference and not _is_tidied(place, sent, received):
+        yield difference
+
+
+def _compare_by_kind(place: Place, sent: Any, received: Any) -> Iterator[str]:
     if _is_other_member(place, sent, received):
         kinds = f"{type(received).__name__} instead of {type(sent).__name__}"
         yield f"{place.path} would arrive as {kinds}. {AMBIGUOUS}"
@@ -94,9 +103,10 @@ def _compare(place: Place, sent: Any, received: Any) -> Iterator[str]:
         yield from _compare_unordered(place, sent, received)
     elif isinstance(sent, ARRAYS) and isinstance(received, ARRAYS) and len(sent) == len(received):
         yield from _compare_items(place, list(sent), list(received))
-    elif place.is_complete and not _is_same_value(place, sent, received):
-        advice = NOT_FINITE if _text(sent) in ("Infinity", "-Infinity", "NaN") else CHANGED
-        yield f"{place.path} would arrive with another value. {advice}"
+    elif received is None and isinstance(sent, float) and not isfinite(sent):
+        yield f"{place.path} would arrive with another value. {NOT_FINITE}"
+    elif place.is_complete and _text(sent) != _text(received):
+        yield f"{place.path} would arrive with another value. {CHANGED}"
 
 
 def _compare_fields(place: Place, sent: object, received: object) -> Iterator[str]:
@@ -119,11 +129,14 @@ def _compare_entries(place: Place, sent: object, received: object) -> Iterator[s
     """Compare a dict with a dict, or with a model or a dataclass."""
     given, arrived = _fields(sent), _fields(received)
     if _is_instance(sent):
-        place = place._replace(is_complete=True)
+        place = place._replace(is_complete=False)  # Its serializers decide what the dict holds.
 
     for key in given:
         if key in arrived and not _are_equal(given[key], arrived[key]):
-            yield from _compare(place.enter(key), given[key], arrived[key])
+            inside = place.enter(key)
+            if isinstance(received, BaseModel) and key not in received.model_fields_set:
+                inside = inside._replace(is_complete=True)  # The model reads only the key's alias.
+            yield from _compare(inside, given[key], arrived[key])
 
     if _is_instance(sent) or _is_instance(received):
         return  # A dict has a model's aliases, and a model ignores unknown keys as in Model(**it).
@@ -169,32 +182,68 @@ def _compare_unordered(place: Place, sent: Collection[Any], received: Any) -> It
             yield from _compare(inside, item, likeliest)
 
 
-def _is_same_value(place: Place, sent: object, received: object) -> bool:
-    """Return True if a field differs only in its form, or because its annotation tidies it.
+def _is_tidied(place: Place, sent: object, received: object) -> bool:
+    """Return True if validators turn the sent value into the received one, and then leave it alone.
 
-    Nothing has validated a field's default, or a dataclass's field. Unlike a conversion, tidying
-    changes nothing the second time.
+    Nothing has validated a default, a dataclass's field, or a value that was assigned to a model.
+    Unlike a conversion, tidying changes nothing the second time.
     """
-    if _text(sent) == _text(received):
-        return True
+    if isinstance(sent, BaseModel) and type(sent) is type(received):
+        return _settles(partial(_validate_fields, type(sent)), _fields(sent), _fields(received))
 
-    for annotation in place.annotations:
-        with suppress(Exception):  # A user's validator can raise anything.
-            validate = _adapter(annotation).validate_python
-            if validate(sent) == received == validate(received):
-                return True
-    return False
+    # Validating a bare container would lose the same keys as the worker, and so hide that loss.
+    is_container = _has_fields(sent) or isinstance(sent, ARRAYS)
+    return any(
+        _settles(partial(_validate, annotation), sent, received)
+        for annotation in place.annotations
+        if not is_container or _has_validator(annotation)
+    )
+
+
+def _settles(validate: Callable[[Any], object], sent: object, received: object) -> bool:
+    try:
+        return bool(validate(sent) == received == validate(received))
+    except Exception:  # A user's validator can raise anything.
+        return False
+
+
+def _validate(annotation: Any, value: object) -> object:
+    return _adapter(annotation).validate_python(value)
+
+
+def _validate_fields(model: type[BaseModel], values: Mapping[str, Any]) -> Mapping[str, Any] | None:
+    """Return the fields of a new model with these values, or None if it ignores one of them."""
+    aliases = {name: field.alias for name, field in model.model_fields.items()}
+    new = model.model_validate({aliases.get(name) or name: values[name] for name in values})
+    return _fields(new) if new.model_fields_set.issuperset(values) else None
+
+
+def _has_validator(annotation: Any) -> bool:
+    return any(hasattr(each, "func") for each in getattr(unalias(annotation), "__metadata__", ()))
 
 
 def _is_other_member(place: Place, sent: object, received: object) -> bool:
     """Return True if a union has the sent value's class, but has read the JSON as another."""
-    is_path = isinstance(sent, str | PurePath) and isinstance(received, str | PurePath)
-    if type(sent) is type(received) or is_path:  # `str | Path` means one thing in two forms.
+    if type(sent) is type(received):
         return False
 
     classes = {get_origin(member) or member for member in place.members}
-    arrived_as = classes.intersection(type(received).__mro__)
-    return bool(arrived_as and classes.intersection(type(sent).__mro__) - arrived_as)
+    sent_as, arrived_as = (
+        next((each for each in type(value).__mro__ if each in classes), None)
+        for value in (sent, received)
+    )
+    if sent_as is None or arrived_as is None or sent_as is arrived_as:
+        return False
+    return not _is_other_form(sent, received)
+
+
+def _is_other_form(sent: object, received: object) -> bool:
+    """Return True for one thing in two forms, as in `str | Path` or `list | tuple`."""
+    if isinstance(sent, str | PurePath) and isinstance(received, str | PurePath):
+        return True
+    if isinstance(received, bytes):  # In `bytes | str`, the text may be the name of a file.
+        return False
+    return type(sent) in PLAIN and _text(sent) == _text(received)
 
 
 def _has_become_text(key: object, new_key: object) -> bool:
@@ -209,6 +258,8 @@ def _find_members(annotation: Any) -> Iterator[Any]:
     elif get_origin(annotation) in (Union, UnionType):
         for argument in get_args(annotation):
             yield from _find_members(argument)
+    elif isinstance(annotation, NewType):
+        yield from _find_members(annotation.__supertype__)
     elif annotation is not NoneType:
         yield annotation
 
@@ -263,7 +314,7 @@ def _fields(value: Any) -> Mapping[Any, Any]:
     if isinstance(value, Mapping):
         return value
     if isinstance(value, BaseModel):
-        own = {name: getattr(value, name, None) for name in type(value).model_fields}
+        own = {name: vars(value).get(name) for name in type(value).model_fields}
         return own | (value.model_extra or {})
     return {field.name: getattr(value, field.name, None) for field in fields(value)}
 

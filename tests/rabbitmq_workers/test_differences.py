@@ -11,7 +11,7 @@ from enum import Enum
 from functools import partial
 from math import inf, isnan, nan
 from pathlib import Path
-from typing import Annotated, Any, Generic, Literal, NamedTuple, TypeVar
+from typing import Annotated, Any, Generic, Literal, NamedTuple, NewType, Self, TypeVar
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
@@ -26,6 +26,9 @@ from pydantic import (
     RootModel,
     computed_field,
     create_model,
+    field_serializer,
+    field_validator,
+    model_validator,
 )
 from typing_extensions import TypedDict
 
@@ -53,6 +56,39 @@ class CheckedCharge(Charge, frozen=True):
 
 class Tip(Charge, frozen=True):
     note: str
+
+
+class Waived(Charge, frozen=True):
+    is_waived: bool = True
+
+
+ChargeId = NewType("ChargeId", Charge)
+RefundId = NewType("RefundId", Refund)
+ByCents = Annotated[list[Charge], AfterValidator(partial(sorted, key=lambda each: each.cents))]
+
+
+class Cart(BaseModel):
+    email: str = ""
+    prices: list[int] = []
+    total: int = 0
+
+    @field_validator("email")
+    @classmethod
+    def lower(cls, email: str) -> str:
+        return email.lower()
+
+    @model_validator(mode="after")
+    def add_up(self) -> Self:
+        self.total = sum(self.prices)
+        return self
+
+
+class Due(BaseModel):
+    day: date
+
+    @field_serializer("day")
+    def write(self, day: date) -> str:
+        return f"{day:%d.%m.%Y}"
 
 
 class Cat(BaseModel):
@@ -160,6 +196,11 @@ def deliver(annotation: Any, argument: object) -> Any:
         (Pair, Pair(1, Refund(cents=50)), "job.1 would arrive as Charge"),
         (Box[Charge | Refund], {"content": Refund(cents=50)}, "job.content would arrive as Charge"),
         (RootModel[list[Charge | Refund]], [Refund(cents=50)], "job.root.0 would arrive as Charge"),
+        (Waived | Charge, Charge(cents=50), "job would arrive as Waived instead of Charge"),
+        (ChargeId | RefundId, Refund(cents=50), "job would arrive as Charge instead of Refund"),
+        (Aliased, {"dry_run": True}, "job.dry_run would arrive with another value.*alias"),
+        (Decimal | str, "007", "job would arrive as Decimal instead of str"),
+        (Charge | dict[str, int], {"cents": 1, "tax": 2}, "job would arrive as Charge"),
         (str | date, DAY, "job would arrive as str instead of date"),
         (*model(str | date, DAY), "job.value would arrive as str instead of date"),
         (Cleanup, Cleanup(dry_run=True), "job.dry_run would arrive with another value.*alias"),
@@ -221,6 +262,14 @@ def test_refusal_quotes_no_value() -> None:
         (Label, Label(" a "), Label("a")),
         (Link, Link(), Link(url=HttpUrl("https://example.com"))),
         (str | Path, Path("a"), "a"),
+        (UUID | str, str(UUID(int=1)), UUID(int=1)),
+        (list[int] | tuple[int, ...], (1, 2), [1, 2]),
+        (list[int] | set[int], {1}, [1]),
+        (Charge | dict[str, int], {"cents": 1}, Charge(cents=1)),
+        (Cart, Cart().model_copy(update={"email": "A@b.c"}), Cart(email="a@b.c")),
+        (Cart, Cart().model_copy(update={"prices": [1, 2]}), Cart(prices=[1, 2])),
+        (ByCents, [Charge(cents=2), Charge(cents=1)], [Charge(cents=1), Charge(cents=2)]),
+        (dict, {"due": Due(day=DAY)}, {"due": {"day": "31.12.2026"}}),
         (float | None, inf, inf),
         (dict[int, str], {7: "a"}, {7: "a"}),
         (dict[int, date], {"7": "2026-12-31"}, {7: DAY}),
