@@ -116,15 +116,9 @@ class RetryScheduler:
         self.postpone(delivery, attempt)
 
     def keep(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
-        """Like `retry`, for a message that should be a dead letter, and so may wait forever."""
-
-        def on_copied(error: Exception | None) -> None:
-            self._on_copied(delivery, attempt, error)
-            if error is not None:
-                self._holds_more = True
-
+        """Like `retry`, for a would-be dead letter, which needn't keep its place in the queue."""
         self._remember(delivery, attempt)
-        self._copy_to_delay_queue(delivery, attempt, on_copied)
+        self._copy_to_delay_queue(delivery, attempt)
 
     def postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a message wait until its attempt is due.
@@ -170,8 +164,8 @@ class RetryScheduler:
     def needs_resubscribe(self) -> bool:
         """Return True if more messages have got stuck here since the last call, up to the limits.
 
-        Kept messages and the originals of stalled copies use up the prefetch, so the consumer needs
-        a new subscription to get more messages.
+        Waiting messages and the originals of stalled copies use up the prefetch, so the consumer
+        needs a new subscription to get more messages.
         """
         if not self._holds_more:
             return False
@@ -194,7 +188,7 @@ class RetryScheduler:
         self._waiting.clear()
 
     def _copy_to_delay_queue(
-        self, delivery: Delivery, attempt: ScheduledAttempt, then: OnCopied | None = None
+        self, delivery: Delivery, attempt: ScheduledAttempt, has_waited: bool = False
     ) -> None:
         """Publish a copy to the delay queue that fits, or to the queue itself if it is due."""
         hop = delays.next_hop(self._queue, attempt.due_at - time())
@@ -207,11 +201,15 @@ class RetryScheduler:
         if is_waiting_run and (count := count_failed_deliveries(delivery.message)):
             copy.set_header(headers.CARRIED_DELIVERY_COUNT, count)
 
-        then = then or partial(self._on_copied, delivery, attempt)
+        then = partial(self._on_copied, delivery, attempt, has_waited)
         self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, hop.queue, then)
 
     def _on_copied(
-        self, delivery: Delivery, attempt: ScheduledAttempt, error: Exception | None
+        self,
+        delivery: Delivery,
+        attempt: ScheduledAttempt,
+        has_waited: bool,
+        error: Exception | None,
     ) -> None:
         if error is None:
             self._attempts.pop(identity(delivery.as_received()), None)
@@ -226,6 +224,9 @@ class RetryScheduler:
                 " write permission on amq.default."
             )
             logs.event("no_delay_queues", logging.WARNING, queue=self._queue, detail=detail)
+
+        if not has_waited:
+            self._holds_more = True
         self._wait(delivery, attempt, may_copy=True)
 
     def _wait(self, delivery: Delivery, attempt: ScheduledAttempt, may_copy: bool) -> None:
@@ -248,7 +249,7 @@ class RetryScheduler:
             # full queue may drop its oldest message to make room.
             has_high_count = count_failed_deliveries(delivery.message) >= MAX_FAILED_DELIVERIES
             if may_copy and (self._runs_may_overlap or has_high_count or time() < attempt.due_at):
-                self._copy_to_delay_queue(delivery, attempt)
+                self._copy_to_delay_queue(delivery, attempt, has_waited=True)
             else:
                 self._wait(delivery, attempt, may_copy)
 
