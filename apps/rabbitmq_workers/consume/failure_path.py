@@ -28,6 +28,7 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import (
     BadMessageError,
     HandlerTimeout,
+    RefusedError,
     Reject,
     UnconfirmedError,
     UnroutableError,
@@ -40,6 +41,8 @@ LONGEST_TRACEBACK = 16 * 1024
 """The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
 """The wait before another attempt, for a message that can't become a dead letter."""
+INSPECTION_WAIT_SECONDS = 0.1
+"""How often a message without a dead letter checks whether the queue's route has been found."""
 CONSUMER_TIMED_OUT = (
     "The broker took the message back, probably because this worker held it for longer than the"
     " queue's consumer timeout. If the message was waiting behind slow messages, lower MQ_PREFETCH."
@@ -179,6 +182,9 @@ class FailurePath:
                 f" Publishing failed with: {error}"
             )
             logs.event("given_up", logging.ERROR, **fields, reason=reason)
+        elif self._inspection.is_running:
+            again = partial(self._finish_dead_letter, delivery, failure, route, error)
+            self._acks.last_session.call_later(INSPECTION_WAIT_SECONDS, again)
         elif own_route != route:
             # Unlike a reject, a copy shows whether the queue's dead-letter exchange has a binding.
             self._dead_letter(delivery, failure, own_route)
@@ -205,6 +211,11 @@ class FailurePath:
             return "A dead-letter queue has no dead-letter queue of its own."
 
         reason = f"The worker couldn't publish the dead letter. {copy_error}"
+        if isinstance(copy_error, RefusedError):
+            return (
+                f"{reason} If the worker's user may not publish, but the broker dead-letters this"
+                " queue, set MQ_DEAD_LETTERS=broker."
+            )
         if not isinstance(copy_error, UnroutableError):
             return reason
         if self._spec.options["hint_dead_letters"]:

@@ -6,7 +6,7 @@ import logging
 import re
 from collections.abc import Callable
 from functools import partial
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pika.channel import Channel
 
@@ -17,6 +17,8 @@ from rabbitmq_workers.telemetry import logs
 
 DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
 DEAD_LETTER_KEY = "x-dead-letter-routing-key"
+COMPARED_FIRST = ("x-expires", "x-message-ttl")
+"""A classic queue reports a difference in these arguments before one in its dead-letter route."""
 
 
 class DeadLetterRoute(NamedTuple):
@@ -41,22 +43,41 @@ class Inspection:
         self._spec = spec
         self._queue = spec.queue
         self._must_probe = spec.options["inspect_queue"]
+        self._arguments: dict[str, object] = {}
+        """The queue's arguments that are known so far."""
+        self._requests: set[Callable[..., None]] = set()
+
+    @property
+    def is_running(self) -> bool:
+        """True until the broker has answered every request of the current session."""
+        return bool(self._requests)
 
     def begin(self, session: Session) -> None:
         """Check what is still unknown, without holding up the session's deliveries."""
+        self._requests.clear()
+
         # The chart can't see that it has left a client's queue alone, which then has no NAME.dead.
         if self._spec.options["hint_dead_letters"] == "broker" and self.route is None:
             route = DeadLetterRoute(*self._spec.dead_letter_route(""))
-            _look_up(session, route, on_found=partial(self._accept, route))
+            self._look_up(session, route, on_found=partial(self._accept, route))
 
         if self._must_probe:
             self._must_probe = False
-            # A routing key without an exchange is invalid, so this can't recreate a deleted queue.
-            _probe(session, {DEAD_LETTER_KEY: self._queue}, partial(self._read_reply, session))
+            self._probe(session)
+
+    def _probe(self, session: Session) -> None:
+        # A routing key without an exchange is invalid, so this can't recreate a deleted queue.
+        self._declare(session, {DEAD_LETTER_KEY: self._queue}, partial(self._read_reply, session))
 
     def _read_reply(self, session: Session, reply: str) -> None:
         queue = self._queue
         exchange = _find_argument(reply, DEAD_LETTER_EXCHANGE)
+
+        for name in COMPARED_FIRST:
+            if name not in self._arguments and (milliseconds := _find_argument(reply, name)):
+                self._arguments[name] = int(milliseconds)
+                self._probe(session)
+                return
 
         if "current is 'stream'" in reply:
             reason = (
@@ -87,13 +108,11 @@ class Inspection:
                 " definitions` to create it. If a policy sends the dead letters elsewhere, set"
                 " MQ_DEAD_LETTERS=broker."
             )
-            _look_up(session, DeadLetterRoute("", name), on_missing=partial(self._warn, problem))
+            route = DeadLetterRoute("", name)
+            self._look_up(session, route, on_missing=partial(self._warn, problem))
         elif exchange is not None:
-            _probe(
-                session,
-                {DEAD_LETTER_EXCHANGE: exchange},
-                partial(self._read_key, session, exchange),
-            )
+            read_key = partial(self._read_key, session, exchange)
+            self._declare(session, {DEAD_LETTER_EXCHANGE: exchange}, read_key)
 
     def _read_key(self, session: Session, exchange: str, reply: str) -> None:
         if reply and "PRECONDITION_FAILED" not in reply:
@@ -108,7 +127,7 @@ class Inspection:
             f"The dead-letter route of the queue {self._queue!r} names {name!r}, which doesn't"
             f" exist. Create {name!r} on the broker."
         )
-        _look_up(session, route, partial(self._accept, route), partial(self._warn, problem))
+        self._look_up(session, route, partial(self._accept, route), partial(self._warn, problem))
 
     def _accept(self, route: DeadLetterRoute) -> None:
         self.route = route
@@ -117,47 +136,59 @@ class Inspection:
         if self._spec.options["dead_letters"] == "worker" and not self._queue.endswith(DEAD_SUFFIX):
             logs.event("no_dead_letters", logging.WARNING, queue=self._queue, detail=problem)
 
-
-def _probe(session: Session, arguments: dict[str, str], on_reply: Callable[[str], None]) -> None:
-    """Declare the session's queue. The reply is the broker's error, or "" if it has none."""
-
-    def declare(channel: Channel) -> None:
-        channel.add_on_close_callback(on_close)
-        channel.queue_declare(
-            session.queue, durable=True, arguments=arguments, callback=lambda _frame: on_reply("")
+    def _declare(
+        self, session: Session, arguments: dict[str, str], on_reply: Callable[[str], None]
+    ) -> None:
+        """Declare the queue with these arguments, besides the known ones."""
+        declare = partial(
+            Channel.queue_declare,
+            queue=self._queue,
+            durable=True,
+            arguments=self._arguments | arguments,
         )
+        self._ask(session, declare, on_reply)
 
-    def on_close(_channel: Channel, error: Any) -> None:
-        on_reply(str(error))
+    def _look_up(
+        self,
+        session: Session,
+        route: DeadLetterRoute,
+        on_found: Callable[[], None] = lambda: None,
+        on_missing: Callable[[], None] = lambda: None,
+    ) -> None:
+        """Find out whether a route's exchange exists, or else the queue that its key names."""
 
-    if session.open:
-        session.open_channel(declare)
+        def on_reply(reply: str) -> None:
+            if not reply:
+                on_found()
+            elif "NOT_FOUND" in reply:
+                on_missing()
+
+        if route.exchange:
+            declare = partial(Channel.exchange_declare, exchange=route.exchange, passive=True)
+        else:
+            declare = partial(Channel.queue_declare, queue=route.key, passive=True)
+        self._ask(session, declare, on_reply)
+
+    def _ask(
+        self, session: Session, request: Callable[..., None], on_reply: Callable[[str], None]
+    ) -> None:
+        """Make a request on its own channel. The reply is the broker's error, or "" for none."""
+
+        def send(channel: Channel) -> None:
+            channel.add_on_close_callback(lambda _channel, error: answer(str(error)))
+            request(channel, callback=lambda _frame: answer(""))
+
+        def answer(reply: str) -> None:
+            if request in self._requests:  # The channel also closes when the session ends.
+                self._requests.remove(request)
+                on_reply(reply)
+
+        if session.open:
+            self._requests.add(request)
+            session.open_channel(send)
 
 
 def _find_argument(reply: str, argument: str) -> str | None:
     """Return a queue's current argument from RabbitMQ's error for an inequivalent declare."""
     match = re.search(rf"arg '{argument}'.* is the value '(.*)' of", reply)
     return match[1] if match else None
-
-
-def _look_up(
-    session: Session,
-    route: DeadLetterRoute,
-    on_found: Callable[[], None] = lambda: None,
-    on_missing: Callable[[], None] = lambda: None,
-) -> None:
-    """Find out whether a route's exchange exists, or else the queue that its key names."""
-
-    def declare_passively(channel: Channel) -> None:
-        channel.add_on_close_callback(on_close)
-        if route.exchange:
-            channel.exchange_declare(route.exchange, passive=True, callback=lambda _: on_found())
-        else:
-            channel.queue_declare(route.key, passive=True, callback=lambda _: on_found())
-
-    def on_close(_channel: Channel, error: Any) -> None:
-        if "NOT_FOUND" in str(error):
-            on_missing()
-
-    if session.open:
-        session.open_channel(declare_passively)

@@ -81,6 +81,18 @@ def test_kept_messages_do_not_hold_up_the_queue(harness: WorkerHarness) -> None:
     assert left_after(consumer, harness) == [b"reject"] * 12
 
 
+def test_messages_that_an_earlier_worker_kept_do_not_hold_up_the_queue(
+    harness: WorkerHarness,
+) -> None:
+    """A new worker starts their retries over, and each retry waits in that worker."""
+    declare_like_pika(harness)
+    harness.publish(*[b"bad"] * 12, b"good")
+    consumer = start(harness, backoff=600)
+
+    consumer.until(lambda: consumer.find("finished", handled=True), "the good message")
+    assert left_after(consumer, harness) == [b"bad"] * 12
+
+
 def test_message_that_waits_in_the_worker_sheds_its_failed_deliveries(
     harness: WorkerHarness,
 ) -> None:
@@ -156,6 +168,49 @@ def test_dead_letter_takes_the_route_in_the_queues_arguments_if_that_reaches_a_q
         consumer.wait_for("dead_lettered")
         assert [body for _, body in harness.fetch(failed)] == [b"reject"]
     harness.broker.delete(failed)
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        {"x_message_ttl": 600_000},
+        {"x_expires": 600_000, "x_message_ttl": 2**32},
+        {"x_message_ttl": 600_000, "x_queue_type": "quorum"},
+        {"x_max_length": 9, "x_max_priority": 5},
+    ],
+)
+def test_first_message_finds_the_route_of_a_queue_with_other_arguments(
+    harness: WorkerHarness, arguments: dict[str, Any]
+) -> None:
+    failed = f"{harness.queue}.failed"
+    route = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": failed}
+    declare_like_pika(harness, **route, **arguments)
+    harness.broker.declare(failed)
+    harness.publish(b"reject")
+
+    consumer = start(harness)
+    consumer.until(lambda: consumer.find("kept") or consumer.find("dead_lettered"), "its end")
+
+    assert [body for _, body in harness.fetch(failed)] == [b"reject"]
+    harness.broker.delete(failed)
+
+
+def test_worker_that_may_not_publish_names_the_setting_that_leaves_it_to_the_broker(
+    harness: WorkerHarness,
+) -> None:
+    harness.publish(b"reject")
+    reader = f"reader-{harness.queue}"
+    harness.broker.add_user(reader, "secret")
+    harness.broker.ctl("set_permissions", reader, "^$", "^$", ".*")
+    url = harness.broker.url(reader, "secret")
+
+    first = start(harness, url=url)
+    assert "MQ_DEAD_LETTERS=broker" in first.wait_for("kept")["reason"]
+    assert first.stop() == 0
+
+    start(harness, url=url, dead_letters="broker")
+    wait_until(lambda: harness.dead_letters)
+    harness.broker.delete_user(reader)
 
 
 @pytest.mark.parametrize("exists", [True, False])
