@@ -129,9 +129,12 @@ def greet_with_own_id(_message: Message) -> None:
     ],
 )
 def test_json_line_of_a_handler_has_the_queue_and_the_message_id(
-    caplog: pytest.LogCaptureFixture, handler: Callable[..., object], ids: list[object]
+    caplog: pytest.LogCaptureFixture,
+    monkeypatch: pytest.MonkeyPatch,
+    handler: Callable[..., object],
+    ids: list[object],
 ) -> None:
-    caplog.handler.setFormatter(logs.JsonFormatter())
+    monkeypatch.setattr(caplog.handler, "formatter", logs.JsonFormatter())
     consume(handler, ["ann", "bob"], concurrency=1)
     greet("outside a handler")
 
@@ -142,8 +145,8 @@ def test_json_line_of_a_handler_has_the_queue_and_the_message_id(
 
 
 def test_human_line_of_a_handler_has_the_queue_and_the_message_id(
-    caplog: pytest.LogCaptureFixture,
+    caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    caplog.handler.setFormatter(logs.HumanFormatter())
+    monkeypatch.setattr(caplog.handler, "formatter", logs.HumanFormatter())
     consume(greet, ["ann"])
     assert f"hello  queue={QUEUE}  id=test-1  logger=shop" in caplog.text
