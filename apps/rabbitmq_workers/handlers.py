@@ -125,8 +125,9 @@ class Signature:
                 f"which uses the undefined name {error.name!r}. Import that name in the module of"
                 " the class that uses it."
             )
-        except (PydanticUserError, TypeError, ValueError):
-            reason = f"which a worker can't read from a message's body. Use {TYPES}."
+        except (PydanticUserError, TypeError, ValueError) as error:
+            cure = payloads.find_cure(error) or f"Use {TYPES}."
+            reason = f"which a worker can't read from a message's body. {cure}"
 
         subject = describe_parameter(handler, positional[0])
         raise ConfigError(f"{subject} has the annotation {type_name(annotation)}, {reason}")

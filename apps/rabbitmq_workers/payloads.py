@@ -150,6 +150,13 @@ def describe_name_clash(name: str, *records: type) -> str:
     )
 
 
+def find_cure(error: Exception) -> str | None:
+    """Return advice for an annotation that pydantic has refused, if its cause is a usual one."""
+    if getattr(error, "code", None) == "typed-dict-version":
+        return "Before Python 3.12, import TypedDict from typing_extensions."
+    return None
+
+
 def describe_type(message: Message) -> str:
     """Return "the type 'Order'" or "no type"."""
     return f"the type {message.type!r}" if message.type else "no type"

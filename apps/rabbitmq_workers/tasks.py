@@ -268,11 +268,12 @@ def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
             " of the class that uses it."
         )
         raise refuse(problem, UndefinedNameError) from None
-    except (PydanticUserError, TypeError, ValueError):
-        raise refuse(
-            f"{found}, which can't be read from JSON. Use a type that pydantic supports, such as"
-            " int, str or a dataclass. For a database row, take its id."
-        ) from None
+    except (PydanticUserError, TypeError, ValueError) as error:
+        cure = payloads.find_cure(error) or (
+            "Use a type that pydantic supports, such as int, str or a dataclass. For a database"
+            " row, take its id."
+        )
+        raise refuse(f"{found}, which can't be read from JSON. {cure}") from None
     return annotation
 
 

@@ -362,6 +362,22 @@ def test_signature_that_no_message_can_fill_is_refused_at_import(
     assert raised.match(reason)
 
 
+@pytest.mark.parametrize("decorator", ["task", "consumer"])
+def test_typed_dict_of_typing_works_or_names_its_replacement(
+    load: Callable[[str], Any], decorator: str
+) -> None:
+    source = (
+        "import typing\nclass User(typing.TypedDict): id: int\n"
+        f"@app.{decorator}('jobs')\ndef job(user: User): ..."
+    )
+
+    if sys.version_info >= (3, 12):
+        assert MemoryBroker(load(source).app)
+    else:
+        with pytest.raises(ConfigError, match="import TypedDict from typing_extensions"):
+            MemoryBroker(load(source).app)
+
+
 @pytest.mark.parametrize(
     ("source", "reason"),
     [
