@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
@@ -36,7 +36,7 @@ def rows(broker: Broker) -> list[Row]:
     bench = Bench(broker)
     send, produce, handle, dead = bench.send, bench.produce, bench.handle, bench.dead
     wide = {"prefetch": PREFETCH}
-    messages = [
+    messages: list[tuple[str, int, Callable[[Path, int], Contestants]]] = [
         ("`publish` in a loop", 1000, partial(send, "publish", 1)),
         ("`publish_async` in a loop", 1000, partial(send, "publish_async", 1)),
         ("`task.send` in a loop", 1000, partial(send, "send", 1)),
@@ -94,7 +94,7 @@ class Bench:
         return {OURS: self._sending(self._command("publish", QUEUE, "x" * 1000 * kilobytes), 1)}
 
     def handle(
-        self, handler: str, options: dict[str, object], _folder: Path, count: int
+        self, handler: str, options: Mapping[str, object], _folder: Path, count: int
     ) -> Contestants:
         """Run `workers run` until it has emptied the queue."""
         ours = self._command("run", f"clients.interfaces:{handler}", count=count, **options)
