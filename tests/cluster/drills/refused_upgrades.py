@@ -139,9 +139,11 @@ def test_make_up_goes_back_to_the_samples(
 def forget_the_values_and_roll_back(shop: Shop) -> None:
     before = shop.generations()
 
-    refusal = shop.user.run(f"workers values --mistyped | {shop.upgrade}", code=1)
+    mistyped = shop.user.run(f"workers values --mistyped | {shop.upgrade}", code=1)
+    refusal = shop.user.run(f"true | {shop.upgrade}", code=1)
 
     print(refusal)
+    assert "failed to parse" in mistyped
     assert "consumer runs shop:app" in refusal
     assert shop.generations() == before
     shop.send_orders()
