@@ -1,0 +1,119 @@
+"""`make drills`: a release of an earlier version upgrades to today's, with all that it holds."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
+from tests.support.old_release import check_out
+
+pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
+
+APP = """
+from rabbitmq_workers import App, Message, Reject
+
+app = App()
+IS_FIXED = {is_fixed}
+
+
+@app.consumer("orders", exchange="events", routing_key={keys}, backoff=180)
+def book(message: Message, order: int) -> None:
+    if not IS_FIXED:
+        raise Reject("no such shop") if order < 10 else OSError("the database is down")
+    shop, key = message.headers["shop"], message.original_routing_key
+    print(f"booked {{order}} {{shop}} {{key}} attempt {{message.attempt}}.", flush=True)
+"""
+DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
+
+
+@pytest.fixture
+def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+    user = reader(cluster, "old-release", tmp_path)
+    yield replace(user, target=Target(cluster, "old-release", "own"))
+    delete_namespace(user.target)
+
+
+def test_upgrade_keeps_messages_retries_dead_letters_and_passwords(user: Reader) -> None:
+    old = check_out(user.folder / "old")
+    old_workers = f"{old}/.venv/bin/workers"
+    broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
+
+    deploy(user, broken, old_workers, "old/chart")
+    publish(user, old_workers, [*DEAD, *DELAYED])
+    wait_for(lambda: count_messages(user, "orders.d") == 20)
+    deploy(user, broken, old_workers, "old/chart --set consumer.replicas=0")
+    publish(user, old_workers, [*BACKLOG])
+    wait_for(lambda: count_messages(user, "orders") == 30)
+    assert count_messages(user, "orders.dead") == 10
+    secrets = read_secrets(user)
+
+    deploy(user, APP.format(is_fixed=True, keys=["order.*"]), "workers", "./chart")
+
+    assert read_secrets(user).items() >= secrets.items()
+    assert "no such shop" in run_connected(user, "workers dead list orders")
+    run_connected(user, "workers dead redrive orders")
+    attempts = dict.fromkeys([*DEAD, *BACKLOG], 1) | dict.fromkeys(DELAYED, 2)
+    wait_for(lambda: len(booked(user)) >= len(attempts))
+    assert booked(user) == sorted(attempts.items())
+
+    # The reconciler deletes only what has its mark, which the old one has written.
+    assert "retired" not in rabbitmqctl(user, "list_bindings routing_key")
+    user.run("helm test own")
+
+
+def deploy(user: Reader, app: str, workers: str, chart: str) -> None:
+    (user.folder / "app").mkdir(exist_ok=True)
+    (user.folder / "app/shop.py").write_text(app)
+    image = worker_image_values(user.target.cluster)
+    upgrade = f"helm upgrade --install own {chart} -f {image} -f - --wait --timeout 10m"
+    user.run(f"(cd app && {workers} values shop:app) | {upgrade}")
+
+
+def run_connected(user: Reader, command: str) -> str:
+    with port_forward(user):
+        page = f"```console\n$ {command}\n```\n"
+        [outcome] = user.run_page(page, 0, **administrator_login(user))
+    return outcome.printed
+
+
+def publish(user: Reader, workers: str, orders: list[int]) -> None:
+    command = f"{workers} publish --exchange events --header shop=north order.placed $n"
+    run_connected(user, f"for n in {' '.join(map(str, orders))}; do {command} || exit 1; done")
+
+
+def rabbitmqctl(user: Reader, words: str) -> str:
+    return user.run(f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s {words}")
+
+
+def count_messages(user: Reader, prefix: str) -> int:
+    rows = re.findall(r"(?m)^(\S+)\t(\d+)$", rabbitmqctl(user, "list_queues name messages"))
+    return sum(int(count) for name, count in rows if name.startswith(prefix))
+
+
+def read_secrets(user: Reader) -> dict[str, str]:
+    """Return every value of the release's Secrets, by the Secret's name and the key."""
+    listed = user.run("kubectl get secrets --selector app.kubernetes.io/instance=own --output json")
+    secrets = {
+        f"{secret['metadata']['name']}/{key}": value
+        for secret in json.loads(listed)["items"]
+        for key, value in secret["data"].items()
+    }
+    assert any("password" in name for name in secrets)
+    return secrets
+
+
+def booked(user: Reader) -> list[tuple[int, int]]:
+    """Return each order that arrived with its header and routing key, and its attempt."""
+    log = user.run("kubectl logs --tail=-1 --selector app.kubernetes.io/component=consumer")
+    found = re.findall(r"booked (\d+) north order\.placed attempt (\d+)\.", log)
+    return sorted((int(order), int(attempt)) for order, attempt in found)
