@@ -8,6 +8,7 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import NamedTuple
 
+from chartproof.similarity import shortlist
 from chartproof.terminal import sanitize
 
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and is untested on macOS"
@@ -125,7 +126,7 @@ def forgotten_chart_hint(library: Path) -> str:
 
 def nearest(name: str, known: Iterable[str]) -> str | None:
     """Return the known name that looks most like `name`, or None when none comes close."""
-    matches = get_close_matches(name, list(known), n=1, cutoff=0.6)
+    matches = get_close_matches(name, shortlist(name, known), n=1, cutoff=0.6)
     return matches[0] if matches else None
 
 
@@ -134,7 +135,7 @@ def is_typo(name: str, known: Iterable[str]) -> bool:
     candidates = [
         other for other in known if abs(len(other) - len(name)) <= _MAX_TYPO_LENGTH_DIFFERENCE
     ]
-    return bool(get_close_matches(name, candidates, n=1, cutoff=0.85))
+    return bool(get_close_matches(name, shortlist(name, candidates), n=1, cutoff=0.85))
 
 
 def did_you_mean(name: str, known: Iterable[str]) -> str:

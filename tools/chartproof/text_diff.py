@@ -3,7 +3,7 @@
 from bisect import bisect
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from difflib import Match, SequenceMatcher, unified_diff
+from difflib import Match
 from itertools import pairwise, takewhile
 from typing import TypeVar
 
@@ -11,6 +11,7 @@ import yaml
 
 from chartproof import yamlio
 from chartproof.paths import FieldPath, Item, format_path
+from chartproof.similarity import LineMatcher
 
 T = TypeVar("T")
 
@@ -32,16 +33,21 @@ class Line:
 
 def difference(old: str, new: str) -> Iterator[Line]:
     """Diff two plain texts."""
-    lines = [*unified_diff(old.splitlines(), new.splitlines(), n=CONTEXT_LINES)]
-    hunks = lines[2:]  # skip the `---` and `+++` headers
-    return (Line(line[0], line[1:]) for line in hunks if not line.startswith("@@"))
+    old_lines, new_lines = old.splitlines(), new.splitlines()
+    for hunk in LineMatcher(old_lines, new_lines).get_grouped_opcodes(CONTEXT_LINES):
+        for tag, old_start, old_end, new_start, new_end in hunk:
+            if tag == "equal":
+                yield from (Line(CONTEXT, text) for text in old_lines[old_start:old_end])
+            else:
+                yield from (Line(OLD, text) for text in old_lines[old_start:old_end])
+                yield from (Line(NEW, text) for text in new_lines[new_start:new_end])
 
 
 def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
     """Yield each run of changed lines, with its field path and the context lines around it."""
     old_lines, new_lines = old.splitlines(), new.splitlines()
     old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
-    matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
+    matcher = LineMatcher(old_lines, new_lines)
 
     for before, after in pairwise([Match(0, 0, 0), *matcher.get_matching_blocks()]):
         removed = slice(before.a + before.size, after.a)

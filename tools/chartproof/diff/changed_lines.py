@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from difflib import SequenceMatcher
 from itertools import groupby
 from typing import NamedTuple
 
@@ -13,6 +12,7 @@ from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.templates.branches import Branch, branches
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.errors import InputError, Place
+from chartproof.similarity import LineMatcher
 
 _COMMENT = re.compile(r"\{\{-?\s*/\*")
 _HASH_LINE = re.compile(r"\s*#[^{]*")
@@ -113,9 +113,7 @@ def _changed(file: str, text: str, other: str, changed_files: Sequence[str]) -> 
     all_branches = branches(file, text)
     offsets = [0, *(match.end() for match in re.finditer("\n", text))]
 
-    for tag, first, end, other_first, other_end in SequenceMatcher(
-        None, lines, others
-    ).get_opcodes():
+    for tag, first, end, other_first, other_end in LineMatcher(lines, others).get_opcodes():
         is_replaced = any(others[other_first:other_end])
         for index in range(first, end):
             is_changed = tag != "equal" or any(name in lines[index] for name in changed_files)

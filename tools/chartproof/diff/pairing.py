@@ -8,9 +8,10 @@ import base64
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from difflib import SequenceMatcher
 from functools import cached_property
 from typing import Any, NamedTuple
+
+from rapidfuzz.distance import Indel
 
 from chartproof import yamlio
 from chartproof.chart.rendering.manifest import Manifest
@@ -65,6 +66,15 @@ class Resource:
         return Key(
             api_group(self.manifest), self.kind, namespace_of(self.manifest), self.manifest.name
         )
+
+    @cached_property
+    def lines_without_name(self) -> list[str]:
+        """The YAML without metadata, and with the name masked elsewhere, such as in selectors."""
+        body = {key: value for key, value in self.manifest.body.items() if key != "metadata"}
+        if self.kind == "Secret":  # A renamed Secret often has newly generated values.
+            body.pop("stringData", None)
+            body["data"] = sorted(map(str, fields(self.body, "data")))
+        return yamlio.dump_sorted(body).replace(self.manifest.name, "NAME").splitlines()
 
 
 @dataclass(frozen=True)
@@ -180,29 +190,20 @@ def _pair_by_key(before: Mapping[Key, Resource], after: Mapping[Key, Resource]) 
 def _find_renames(removed: Sequence[Resource], added: Sequence[Resource]) -> Iterator[Pair]:
     """Yield likely renames within each kind, most similar first."""
     candidates = [
-        (_similarity(old, new), Pair(old, new))
+        (similarity, old, new)
         for old in removed
         for new in added
-        if (old.key.group, old.key.kind) == (new.key.group, new.key.kind)
+        if old.key.kind == new.key.kind and old.key.group == new.key.group
+        if (similarity := _similarity(old, new)) >= RENAME_SIMILARITY
     ]
 
     taken: set[int] = set()
-    for similarity, pair in sorted(candidates, key=lambda candidate: -candidate[0]):
-        if similarity >= RENAME_SIMILARITY and taken.isdisjoint(map(id, pair)):
-            taken.update(map(id, pair))
-            yield pair
+    for _, old, new in sorted(candidates, key=lambda candidate: -candidate[0]):
+        if id(old) not in taken and id(new) not in taken:
+            taken |= {id(old), id(new)}
+            yield Pair(old, new)
 
 
 def _similarity(one: Resource, other: Resource) -> float:
     """Return the similarity of two objects from 0 to 1, ignoring names and metadata."""
-    lines, other_lines = _without_name(one).splitlines(), _without_name(other).splitlines()
-    return SequenceMatcher(None, lines, other_lines, autojunk=False).ratio()
-
-
-def _without_name(resource: Resource) -> str:
-    """Dump an object without metadata, and mask its name elsewhere, such as in selectors."""
-    body = {key: value for key, value in resource.manifest.body.items() if key != "metadata"}
-    if resource.kind == "Secret":  # A renamed Secret often has newly generated values.
-        body.pop("stringData", None)
-        body["data"] = sorted(map(str, fields(resource.body, "data")))
-    return yamlio.dump_sorted(body).replace(resource.manifest.name, "NAME")
+    return Indel.normalized_similarity(one.lines_without_name, other.lines_without_name)

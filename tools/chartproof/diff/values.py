@@ -3,9 +3,10 @@
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from difflib import SequenceMatcher
 from functools import partial
 from typing import Any
+
+from rapidfuzz.distance import Indel
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
@@ -165,7 +166,7 @@ def _distinctive_keys(path: FieldPath) -> FieldPath:
 
 def _ratio(one: FieldPath, other: FieldPath) -> float:
     old, new = (".".join(map(str, path)).lower() for path in (one, other))
-    return SequenceMatcher(None, old, new).ratio()
+    return Indel.normalized_similarity(old, new)
 
 
 def _rate_changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
