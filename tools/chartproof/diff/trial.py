@@ -27,9 +27,10 @@ class Outcome(IntEnum):
 def try_value(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
     """Set a non-default value at `path` in both charts, and classify the effect."""
     other = _other_value(default)
-    if refuses(upgrade, path, other) and refuses(upgrade, path, default):
+    with_other = _bodies_with(upgrade.new, path, other)
+    if with_other is None and refuses(upgrade, path, default):
         return Outcome.REFUSED
-    if _bodies_with(upgrade.new, path, other) != _bodies(upgrade.new):
+    if with_other != _bodies(upgrade.new):
         return Outcome.READ
     if _bodies_with(upgrade.old, path, other) == _bodies(upgrade.old):
         return Outcome.NEVER_READ
