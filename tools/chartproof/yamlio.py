@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from functools import lru_cache
 from io import BytesIO, TextIOWrapper
 from itertools import islice
 from pathlib import Path
@@ -161,8 +162,9 @@ def dump_sorted(body: Any) -> str:
     return text
 
 
+@lru_cache(maxsize=8)
 def _outline(text: str) -> list[Node]:
-    """Parse a text that Helm has accepted, to find lines in it.
+    """Parse a text that Helm has accepted, to find lines in it. Many findings share one text.
 
     Return [] for the few texts that only Helm can parse.
     """
@@ -193,13 +195,17 @@ def lines_along(text: str, path: Sequence[str | int]) -> Iterator[int]:
 def _child(node: Node | None, step: str | int) -> tuple[int, Node] | None:
     """Return the line and the node of a key or index, or None."""
     if isinstance(node, MappingNode):
-        for key, value in node.value:
-            if key.value == str(step):
-                return key.start_mark.line + 1, value
+        return _entries(node).get(str(step))
     if isinstance(node, SequenceNode) and isinstance(step, int) and step < len(node.value):
         item = node.value[step]
         return item.start_mark.line + 1, item
     return None
+
+
+@lru_cache(maxsize=64)
+def _entries(node: MappingNode) -> dict[str, tuple[int, Node]]:
+    """Return the line and the node of each key. Of duplicate keys, the first one counts."""
+    return {str(key.value): (key.start_mark.line + 1, value) for key, value in reversed(node.value)}
 
 
 class DuplicateKey(NamedTuple):

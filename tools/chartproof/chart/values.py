@@ -113,9 +113,36 @@ def paths(values: Mapping[str, Any], parent: FieldPath = ()) -> Iterator[tuple[F
 
 def with_value(values: Mapping[str, Any], path: FieldPath, value: Any) -> dict[str, Any]:
     """Return a copy of `values` with `value` merged in at `path`."""
+    return merge(values, _nested(path, value))
+
+
+def with_values(
+    values: Mapping[str, Any], changes: Iterable[tuple[FieldPath, Any]]
+) -> dict[str, Any]:
+    """Like `with_value` for each path and value in turn, but copy `values` only once."""
+    merged: dict[str, Any] = {}
+    _merge_into(merged, values)
+    for path, value in changes:
+        _merge_into(merged, _nested(path, value))
+    return merged
+
+
+def _nested(path: FieldPath, value: Any) -> Any:
     for step in reversed(path):
         value = {step: value}
-    return merge(values, value)
+    return value
+
+
+def _merge_into(target: dict[str, Any], overrides: Mapping[str, Any]) -> None:
+    """Merge in place. Afterwards, `target` shares no map with `overrides`."""
+    for key, value in overrides.items():
+        if not isinstance(value, Mapping):
+            target[key] = value
+            continue
+
+        if not isinstance(target.get(key), dict):
+            target[key] = {}
+        _merge_into(target[key], value)
 
 
 def read(file: Path) -> dict[str, Any]:

@@ -146,24 +146,27 @@ def across_names(findings: Iterable[Finding]) -> list[Finding]:
     Waivers and the baseline go by an object's name, so apply them first.
     """
     merged: list[Finding] = []
+    indices: dict[tuple[str, Place, Severity], list[int]] = {}
     for finding in findings:
-        for index, earlier in enumerate(merged):
-            if _is_renamed(earlier, finding):
+        alike = indices.setdefault((finding.rule, finding.place, finding.severity), [])
+        for index in alike:
+            if _is_renamed(earlier := merged[index], finding):
                 merged[index] = replace(earlier, cases=(*earlier.cases, *finding.cases))
                 break
         else:
+            alike.append(len(merged))
             merged.append(finding)
     return merged
 
 
 def _is_renamed(one: Finding, other: Finding) -> bool:
-    if one.rule != other.rule or one.object == other.object or {*one.cases} & {*other.cases}:
+    if one.object == other.object or {*one.cases} & {*other.cases}:
         return False
 
     names = set(re.findall(r"\w+", f"{one.object} {other.object}"))
 
-    def without_names(finding: Finding) -> tuple[object, ...]:
+    def without_names(finding: Finding) -> list[str]:
         words = re.findall(r"\w+", f"{finding.field} {finding.message}")
-        return finding.place, finding.severity, [word for word in words if word not in names]
+        return [word for word in words if word not in names]
 
     return without_names(one) == without_names(other)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import Any, TypeVar
 
-from chartproof.chart.values import with_value
+from chartproof.chart.values import with_values
 
 Item = TypeVar("Item")
 
@@ -56,9 +56,8 @@ Changes = tuple[Change, ...]
 
 def apply(values: Mapping[str, Any], changes: Iterable[Change]) -> dict[str, Any]:
     """Return a copy of `values` with the changes merged in, parents first."""
-    for change in sorted(changes, key=lambda change: len(change.path)):
-        values = with_value(values, change.path, change.value)
-    return dict(values)
+    parents_first = sorted(changes, key=lambda change: len(change.path))
+    return with_values(values, ((change.path, change.value) for change in parents_first))
 
 
 def format_options(changes: Iterable[Change]) -> str:
@@ -108,6 +107,7 @@ def fewest(
     if fails(()):
         return ()
 
+    suspects = set(suspects)
     parents = {change.path[:depth] for change in suspects for depth in range(len(change.path))}
     likely = [
         change

@@ -157,9 +157,13 @@ class Search:
     def suspects(self, changes: Changes, places: Iterable[Place], text: str = "") -> list[Change]:
         """Return the changes to values that `text` names, or that the lines at `places` use."""
         found = [change for change in reversed(changes) if _mentions(text, change)]
-        for place in places:
-            for path in self._paths_at(place):
-                found += (change for change in changes if _overlap(change.path, path))
+
+        # A path can overlap only with those that have the same first key.
+        by_first_key: dict[str, list[Change]] = {}
+        for change in changes:
+            by_first_key.setdefault(change.path[0], []).append(change)
+        for path in dict.fromkeys(path for place in places for path in self._paths_at(place)):
+            found += (it for it in by_first_key.get(path[0], ()) if _overlap(it.path, path))
         return [*dict.fromkeys(found)]
 
     def _paths_at(self, place: Place) -> Iterator[tuple[str, ...]]:

@@ -19,7 +19,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.values import load_values, paths, read
 from chartproof.lint.findings import Finding, Severity, across_cases
 from chartproof.lint.values.context import LintContext
-from chartproof.lint.values.stray_keys import StrayKey, known_paths, stray_keys
+from chartproof.lint.values.stray_keys import KnownPaths, StrayKey, known_paths, stray_keys
 from chartproof.lint.values.unread_values import find_unread, leaf_paths
 from chartproof.paths import FieldPath, format_path
 
@@ -41,10 +41,10 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     if not cases:
         return
 
-    known = known_paths(context) | {path for path, _ in paths(context.chart.own_values)}
+    known = KnownPaths(known_paths(context) | dict(paths(context.chart.own_values)).keys())
     sources = [(case, source) for case in cases for source in _sources(context.chart, case)]
     leaves = dict.fromkeys(path for _, source in sources for path in leaf_paths(source.values))
-    unread = find_unread(context, cases, [path for path in leaves if path not in known])
+    unread = find_unread(context, cases, [path for path in leaves if path not in known.paths])
 
     yield from across_cases(
         (case, _report(context, source, unread, known)) for case, source in sources
@@ -74,17 +74,17 @@ def _belongs_to(chart: Chart, file: Path) -> bool:
 
 
 def _report(
-    context: LintContext, source: _Source, unread: set[FieldPath], known: set[FieldPath]
+    context: LintContext, source: _Source, unread: set[FieldPath], known: KnownPaths
 ) -> Iterator[Finding]:
-    defaults = leaf_paths(context.chart.own_values)
+    defaults = set(leaf_paths(context.chart.own_values))
 
-    for key in stray_keys(source.values, source.text, unread, known):
+    for key in stray_keys(source.values, source.text, unread, known.paths):
         if source.is_shared and not key.is_typo(known):
             continue
         if key.parent in defaults and not context.mentions.has_value(key.parent):
             continue  # value-is-read reports the whole map
 
-        likely = key.in_subcharts(context, known) or _likely_keys(key, known)
+        likely = key.in_subcharts(context, known.paths) or _likely_keys(key, known)
         yield Finding(
             f"{format_path(key.path)} is set, but no template reads it",
             Severity.WARNING,
@@ -95,10 +95,10 @@ def _report(
         )
 
 
-def _likely_keys(key: StrayKey, known: set[FieldPath]) -> list[FieldPath]:
+def _likely_keys(key: StrayKey, known: KnownPaths) -> list[FieldPath]:
     """Return the only other place that has this key, or else a similar sibling."""
     for tail in (key.path, key.path[-1:]):
-        elsewhere = [path for path in known if path[-len(tail) :] == tail]
+        elsewhere = known.ending_in(tail)
         if len(elsewhere) == 1 and not key.is_typo(known):
             return elsewhere
     return key.respelled(known)

@@ -9,14 +9,14 @@ warning. The rule skips a value whose comment says "deprecated" or "not used by"
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
 from chartproof import yamlio
 from chartproof.chart.values import paths
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.context import LintContext
-from chartproof.lint.values.stray_keys import known_paths, stray_keys
+from chartproof.lint.values.stray_keys import KnownPaths, known_paths, stray_keys
 from chartproof.lint.values.unread_values import find_unread, leaf_paths
 from chartproof.paths import format_path
 
@@ -31,12 +31,13 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
     text = context.values_text
     unread = find_unread(context, context.cases, leaf_paths(chart.own_values))
     known = known_paths(context)
-    unset = known - {path for path, _ in paths(chart.own_values)}
+    unset = KnownPaths(known - {path for path, _ in paths(chart.own_values)})
+    lines = text.split("\n")
 
     for key in stray_keys(chart.own_values, text, unread, known):
         line = yamlio.line_of(text, key.path)
         likely = key.respelled(unset) if key.is_typo(unset) else key.in_subcharts(context, known)
-        if not likely and _KEPT_ON_PURPOSE.search(_comment_above(text, line)):
+        if not likely and _KEPT_ON_PURPOSE.search(_comment_above(lines, line)):
             continue
 
         message = f"no template reads {format_path(key.path)}: changing it changes no output"
@@ -44,6 +45,6 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         yield context.finding(key.path, message, Severity.WARNING, hint or None)
 
 
-def _comment_above(text: str, line: int) -> str:
-    above = reversed(text.split("\n")[: line - 1])
+def _comment_above(lines: Sequence[str], line: int) -> str:
+    above = reversed(lines[: line - 1])
     return "\n".join(takewhile(lambda source: source.lstrip().startswith("#"), above))

@@ -10,7 +10,7 @@ from typing import Any
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.chart.values import merge, with_value
+from chartproof.chart.values import merge, with_values
 from chartproof.paths import FieldPath, dig
 
 Changes = Mapping[FieldPath, Any]
@@ -65,12 +65,8 @@ class Trial:
         if not groups or self.lines is None:
             return list(groups)
 
-        values = self.values
-        for group in groups:
-            for path, value in group.items():
-                values = with_value(values, path, value)
-
-        lines = self._render(values)
+        changes = (change for group in groups for change in group.items())
+        lines = self._render(with_values(self.values, changes))
         shown = set(_MARKER.findall("\n".join(lines or ())))
         rest = [group for group in groups if shown.isdisjoint(_MARKER.findall(str(group)))]
         if len(rest) < len(groups):

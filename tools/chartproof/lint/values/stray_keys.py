@@ -1,7 +1,7 @@
 """Groups unread values into the keys to report, and suggests the keys that were probably meant."""
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from itertools import dropwhile
 from typing import Any, NamedTuple
 
@@ -13,6 +13,24 @@ from chartproof.lint.values.unread_values import leaf_paths
 from chartproof.paths import FieldPath, fields
 
 _ANCHOR = re.compile(r"[^#]*:\s+&([\w.-]+)")
+
+
+class KnownPaths:
+    """The paths that a stray key may have been meant as."""
+
+    def __init__(self, known: Iterable[FieldPath]) -> None:
+        self.paths = set(known)
+        self._by_parent: dict[FieldPath, list[str]] = {}
+        self._by_key: dict[str | int, list[FieldPath]] = {}
+        for path in self.paths:
+            self._by_parent.setdefault(path[:-1], []).append(str(path[-1]))
+            self._by_key.setdefault(path[-1], []).append(path)
+
+    def keys_in(self, parent: FieldPath) -> list[str]:
+        return self._by_parent.get(parent, [])
+
+    def ending_in(self, tail: FieldPath) -> list[FieldPath]:
+        return [path for path in self._by_key.get(tail[-1], ()) if path[-len(tail) :] == tail]
 
 
 class StrayKey(NamedTuple):
@@ -43,18 +61,15 @@ class StrayKey(NamedTuple):
                 found[prefix] = moved
         return [*found.values()]
 
-    def is_typo(self, known: Collection[FieldPath]) -> bool:
+    def is_typo(self, known: KnownPaths) -> bool:
         """Return whether the wrong key is about two keystrokes from a known one."""
-        return is_typo(str(self.path[len(self.parent)]), self._siblings(known))
+        return is_typo(str(self.path[len(self.parent)]), known.keys_in(self.parent))
 
-    def respelled(self, known: Collection[FieldPath]) -> list[FieldPath]:
+    def respelled(self, known: KnownPaths) -> list[FieldPath]:
         """Return the path with its wrong key replaced by the most similar known key, or []."""
         key, *rest = self.path[len(self.parent) :]
-        similar = nearest(str(key), self._siblings(known))
+        similar = nearest(str(key), known.keys_in(self.parent))
         return [(*self.parent, similar, *rest)] if similar else []
-
-    def _siblings(self, known: Collection[FieldPath]) -> list[str]:
-        return [str(path[-1]) for path in known if path[:-1] == self.parent]
 
 
 def known_paths(context: LintContext) -> set[FieldPath]:
@@ -67,7 +82,12 @@ def stray_keys(
 ) -> Iterator[StrayKey]:
     """Yield one key for each unread part of `values`, whose YAML is `text`."""
     leaves = leaf_paths(values)
-    unread_leaves = [path for path in leaves if path in unread and not _is_anchored(text, path)]
+    anchors = _lines_with_used_anchors(text)
+    unread_leaves = [
+        path
+        for path in leaves
+        if path in unread and not (anchors and anchors.intersection(_lines_around(text, path)))
+    ]
     correct = known.union(*map(_ancestors, {*leaves} - {*unread_leaves}))
 
     def first_wrong(leaf: FieldPath) -> FieldPath:
@@ -84,14 +104,12 @@ def _ancestors(path: FieldPath) -> list[FieldPath]:
     return [path[:depth] for depth in range(1, len(path))]
 
 
-def _is_anchored(text: str, path: FieldPath) -> bool:
-    """Return whether a values file repeats a value, or a map around it, through a YAML alias."""
-    if "&" not in text:
-        return False
+def _lines_with_used_anchors(text: str) -> set[int]:
+    """Return the lines of a values file whose value the file repeats through a YAML alias."""
+    anchors = enumerate(map(_ANCHOR.match, text.split("\n")), 1)
+    return {line for line, anchor in anchors if anchor and f"*{anchor[1]}" in text}
 
-    lines = text.split("\n")
-    for holder in (*_ancestors(path), path):
-        anchor = _ANCHOR.match(lines[yamlio.line_of(text, holder) - 1])
-        if anchor and f"*{anchor[1]}" in text:
-            return True
-    return False
+
+def _lines_around(text: str, path: FieldPath) -> Iterator[int]:
+    """Yield the line of a value, and of each map around it."""
+    return (yamlio.line_of(text, holder) for holder in (*_ancestors(path), path))

@@ -1,12 +1,14 @@
 """Finding the values that no template mentions, and that change no output."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from functools import cache, partial
+from itertools import chain
 from typing import Any
 
 from chartproof.chart.case_generation.changes import FEATURE_SWITCHES
 from chartproof.chart.config.cases import Case
-from chartproof.chart.values import merge, paths, with_value
+from chartproof.chart.values import merge, paths, with_values
 from chartproof.lint.values.context import LintContext
 from chartproof.lint.values.effects import Changes, Trial
 from chartproof.lint.values.mentions import Mentions
@@ -38,7 +40,8 @@ def find_unread(
 
         suspects = _without_effect(trial, trial.markers(present), mentions)
         undecided = _switched_off(trial, suspects, mentions)
-        pending = [path for path in pending if path not in present or path in undecided]
+        decided = {*present} - undecided
+        pending = [path for path in pending if path not in decided]
 
         suspects = [path for path in suspects if path not in undecided]
         suspects = _without_effect(trial, trial.alternatives(suspects), mentions)
@@ -86,21 +89,24 @@ def _read_behind_flags(
     trial: Trial, suspects: Sequence[FieldPath], mentions: Mentions
 ) -> set[FieldPath]:
     """Return the values that may have an effect once nearby `false` values are set to true."""
-    by_flags: dict[tuple[FieldPath, ...], list[FieldPath]] = {}
+    by_parent: dict[FieldPath, list[FieldPath]] = {}
     for path in suspects:
-        nearby = tuple(_flags_off(trial.all_values, path))
+        by_parent.setdefault(path[:-1], []).append(path)
+
+    flags_in = cache(partial(_flags_off, trial.all_values))
+    by_flags: dict[tuple[FieldPath, ...], list[FieldPath]] = {}
+    for parent, siblings in by_parent.items():
+        maps = (parent[:depth] for depth in range(len(parent) + 1))
+        nearby = tuple(chain.from_iterable(map(flags_in, maps)))
         # Also try with only flags such as `enabled` and `create` on, because an unrelated flag may
         # make the chart refuse the values.
         switches = tuple(flag for flag in nearby if flag[-1] in FEATURE_SWITCHES)
         for flags in filter(None, dict.fromkeys([switches, nearby])):
-            by_flags.setdefault(flags, []).append(path)
+            by_flags.setdefault(flags, []).extend(siblings)
 
     read: set[FieldPath] = set()
     for flags, group in by_flags.items():
-        values = trial.values
-        for flag in flags:
-            values = with_value(values, flag, True)
-
+        values = with_values(trial.values, ((flag, True) for flag in flags))
         switched = replace(trial, values=values)
         if switched.lines is None and all(flag[-1] in FEATURE_SWITCHES for flag in flags):
             # The feature doesn't render without further values, so assume that it reads its maps.
@@ -113,9 +119,6 @@ def _read_behind_flags(
     return read
 
 
-def _flags_off(values: Mapping[str, Any], path: FieldPath) -> Iterator[FieldPath]:
-    """Yield the disabled flags next to a value or any of its ancestors."""
-    for depth in range(len(path)):
-        for key, value in fields(values, *path[:depth]).items():
-            if value is False:
-                yield (*path[:depth], key)
+def _flags_off(values: Mapping[str, Any], path: FieldPath) -> list[FieldPath]:
+    """Return the disabled flags in the map at `path`."""
+    return [(*path, key) for key, value in fields(values, *path).items() if value is False]
