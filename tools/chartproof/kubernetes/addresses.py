@@ -39,7 +39,10 @@ _ASSIGNS = r"""["']?[\s=:]+["']?"""
 _URL_SETTING = (
     rf"(?<![\w.-])(?P<prefix>[\w.-]*?)(?:url|uri|host|addr|address|endpoint|server){_ASSIGNS}"
 )
+_PORT_SETTING = re.compile(rf"(?<![\w.-])([\w.-]*)port(?={_ASSIGNS}[\d$])", re.IGNORECASE)
+_MAX_NAME_LENGTH = 300
 _NEARBY_LINES = 3
+_NEARBY_CHARACTERS = 4000
 _HOST_VARIABLE = re.compile(r"(?P<prefix>.*_)(?:HOST|ADDR|ADDRESS)")
 _DEFAULT_PORTS = {
     "amqp": 5672,
@@ -158,26 +161,39 @@ def _urls(manifest: Manifest, path: FieldPath, text: str, matches: _Matches) -> 
 def _has_separate_port(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> bool:
     """Return whether a URL's port has its own setting, such as `--db-port` for `--db-url`."""
     settings = _settings_around(manifest, path, text, url)
-    setting = re.search(_URL_SETTING + re.escape(url[0]), settings, re.IGNORECASE)
-    if setting is None:
+    with_port = _prefixes_with_port(settings)
+    if not with_port:
         return False
 
-    port_setting = rf"(?<![\w.-]){re.escape(setting['prefix'])}port{_ASSIGNS}[\d$]"
-    return re.search(port_setting, settings, re.IGNORECASE) is not None
+    pattern = re.compile(_URL_SETTING + re.escape(url[0]), re.IGNORECASE)
+    first, last = settings.find(url[0]), settings.rfind(url[0])
+    setting = pattern.search(settings, first - _MAX_NAME_LENGTH, last + len(url[0]))
+    return setting is not None and setting["prefix"].lower() in with_port
+
+
+@lru_cache(maxsize=16)
+def _prefixes_with_port(settings: str) -> set[str]:
+    """Return what precedes `port` in the names of settings: `--db-` for `--db-port=5432`."""
+    return {prefix.lower() for prefix in _PORT_SETTING.findall(settings)}
 
 
 def _settings_around(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> str:
     """Return the text around a URL: nearby lines, or sibling arguments, variables or keys."""
     if "\n" in text.strip():
-        before, after = text[: url.start()].split("\n"), text[url.start() :].split("\n")
+        before, after = (part.split("\n") for part in _around(text, url.start(), url.start()))
         return "\n".join(before[-_NEARBY_LINES:]) + "\n".join(after[:_NEARBY_LINES])
     if isinstance(path[-1], int):
         return " ".join(map(str, dig(manifest.body, *path[:-1])))
 
-    if isinstance(path[-2], int):
-        siblings = [(*at, "value") for at, _ in each(manifest.body, *path[:-2])]
-    else:
-        siblings = [(*path[:-1], key) for key in fields(manifest.body, *path[:-1])]
+    is_variable = isinstance(path[-2], int)
+    return _settings_in(manifest, path[:-2] if is_variable else path[:-1])
+
+
+@lru_cache(maxsize=16)
+def _settings_in(manifest: Manifest, path: FieldPath) -> str:
+    """Return a list of variables, or a map, as one line of `name=value`."""
+    variables = [(*at, "value") for at, _ in each(manifest.body, *path)]
+    siblings = variables or [(*path, key) for key in fields(manifest.body, *path)]
     return " ".join(f"{name_of(manifest, at)}={text_at(manifest, at)}" for at in siblings)
 
 
@@ -244,10 +260,16 @@ def _adjacent_port(text: str, setting: re.Match[str]) -> int | None:
         re.IGNORECASE,
     )
 
-    line_before = text[: setting.start("indent")].rstrip().splitlines()[-1:]
-    line_after = text[setting.end() :].lstrip("\n").splitlines()[:1]
+    before, after = _around(text, setting.start("indent"), setting.end())
+    line_before = before.rstrip().splitlines()[-1:]
+    line_after = after.lstrip("\n").splitlines()[:1]
     ports = [int(match["port"]) for match in map(line.match, line_before + line_after) if match]
     return ports[-1] if ports else None
+
+
+def _around(text: str, start: int, end: int) -> tuple[str, str]:
+    """Return some text before and after a match. A long text can have thousands of matches."""
+    return text[max(start - _NEARBY_CHARACTERS, 0) : start], text[end : end + _NEARBY_CHARACTERS]
 
 
 def _sibling_port(manifest: Manifest, path: FieldPath, name: str) -> int | None:
