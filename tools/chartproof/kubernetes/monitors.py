@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.kubernetes.pods import pods, selected
 from chartproof.kubernetes.selectors import matches
 from chartproof.kubernetes.services import ports
@@ -25,32 +25,48 @@ class Target:
     pod_ports: Sequence[Any]
 
 
-def watched_targets(release: Release, monitor: Manifest) -> list[Target]:
-    """Return the Services or pods in the namespaces that a monitor watches."""
-    return [target for target in _targets(release, monitor.kind) if _watches(monitor, target)]
+def watches_any_target(release: Release, monitor: Manifest) -> bool:
+    """Return whether the namespaces that a monitor watches have any Service or pod for it."""
+    return any(_watches(monitor, target) for target in _targets(release, monitor.kind))
 
 
-def selected_targets(monitor: Manifest, targets: Sequence[Target]) -> list[Target]:
-    """Return the targets that match a monitor's selector."""
+def selected_targets(release: Release, monitor: Manifest) -> list[Target]:
+    """Return the watched targets that match a monitor's selector."""
     selector = fields(monitor.body, "spec", "selector")
-    return [target for target in targets if matches(selector, target.labels)]
+    labeled = (
+        _targets_labeled(release, (monitor.kind, label, value))
+        for label, value in fields(selector, "matchLabels").items()
+        if isinstance(value, str)
+    )
+    fewest = min([_targets(release, monitor.kind), *labeled], key=len)
+    return [it for it in fewest if _watches(monitor, it) and matches(selector, it.labels)]
 
 
-def _targets(release: Release, kind: str) -> Iterator[Target]:
-    if kind == "PodMonitor":
-        for pod in pods(release):
-            names = [port.get("name") for port in pod.ports()]
-            yield Target(pod.owner, pod.labels, names, names)
-        return
+@indexed_per_release
+def _targets_labeled(release: Release) -> Iterator[tuple[tuple[str, str, str], Target]]:
+    for kind in ENDPOINTS:
+        for target in _targets(release, kind):
+            for label, value in target.labels.items():
+                if isinstance(value, str):
+                    yield (kind, label, value), target
+
+
+@indexed_per_release
+def _targets(release: Release) -> Iterator[tuple[str, Target]]:
+    """Look up the targets for a kind of monitor."""
+    for pod in pods(release):
+        names = [port.get("name") for port in pod.ports()]
+        yield "PodMonitor", Target(pod.owner, pod.labels, names, names)
 
     for service in release.of_kind("Service"):
         pod_ports = [port for pod in selected(release, service) for port in pod.ports()]
-        yield Target(
+        target = Target(
             service,
             fields(service.metadata, "labels"),
             [port.get("name") for port in ports(service)],
             [port.get(field) for port in pod_ports for field in ("name", "containerPort")],
         )
+        yield "ServiceMonitor", target
 
 
 def _watches(monitor: Manifest, target: Target) -> bool:

@@ -1,12 +1,12 @@
 """A release's pods and pod templates."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.release import Release, cached_per_release
+from chartproof.chart.rendering.release import Release, cached_per_release, indexed_per_release
 from chartproof.paths import FieldPath, each, fields
 
 TEMPLATE: dict[str, FieldPath] = {
@@ -43,6 +43,7 @@ _CONTROLLER_LABELS = {
     "Job": {"batch.kubernetes.io/job-name": "*", "job-name": "*"},
     "CronJob": {"batch.kubernetes.io/job-name": "*-.+", "job-name": "*-.+"},
 }
+_ADDED_LABELS = {label for labels in _CONTROLLER_LABELS.values() for label in labels}
 
 
 @dataclass(frozen=True)
@@ -105,9 +106,29 @@ def pods(release: Release) -> list[Pod]:
     return found
 
 
-def pods_in(release: Release, namespace: str) -> list[Pod]:
-    """Return the pods and pod templates in a namespace."""
-    return [pod for pod in pods(release) if pod.owner.namespace == namespace]
+@indexed_per_release
+def pods_in(release: Release) -> Iterator[tuple[str, Pod]]:
+    """Look up the pods and pod templates in a namespace."""
+    return ((pod.owner.namespace, pod) for pod in pods(release))
+
+
+@indexed_per_release
+def _pods_labeled(release: Release) -> Iterator[tuple[tuple[str, str, str], Pod]]:
+    for pod in pods(release):
+        for label, value in pod.labels.items():
+            if isinstance(value, str):
+                yield (pod.owner.namespace, label, value), pod
+
+
+def pods_with(release: Release, namespace: str, labels: Mapping[str, Any]) -> list[Pod]:
+    """Return the pods in a namespace that have these labels, or get them from Kubernetes."""
+    candidates: list[Sequence[Pod]] = [
+        _pods_labeled(release, (namespace, label, value))
+        for label, value in labels.items()
+        if isinstance(value, str) and label not in _ADDED_LABELS
+    ]
+    fewest = min([pods_in(release, namespace), *candidates], key=len)
+    return [pod for pod in fewest if not pod.lacks(labels)]
 
 
 def may_await_pods(release: Release, manifest: Manifest) -> bool:
@@ -136,4 +157,4 @@ def selected(release: Release, service: Manifest) -> list[Pod]:
     selector = fields(service.body, "spec", "selector")
     if not selector:
         return []
-    return [pod for pod in pods_in(release, service.namespace) if not pod.lacks(selector)]
+    return pods_with(release, service.namespace, selector)

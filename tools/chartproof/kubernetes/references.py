@@ -6,7 +6,7 @@ from typing import Any
 
 from chartproof.chart.helm.kinds import effective_namespace
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.release import Release, cached_per_release
+from chartproof.chart.rendering.release import Release, cached_per_release, indexed_per_release
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.reference_fields import (
     BACKENDS,
@@ -64,10 +64,13 @@ def references(release: Release) -> Iterator[Reference]:
 
 def find(release: Release, reference: Reference) -> Manifest | None:
     """Return the object that a reference names, or None."""
-    for manifest in release.of_kind(reference.kind):
-        if (manifest.name, namespace_of(manifest)) == (reference.name, reference.namespace):
-            return manifest
-    return None
+    return next(iter(_objects_called(release, reference.target)), None)
+
+
+@indexed_per_release
+def _objects_called(release: Release) -> Iterator[tuple[tuple[str, str, str], Manifest]]:
+    for manifest in release.manifests:
+        yield (manifest.kind, namespace_of(manifest), manifest.name), manifest
 
 
 def is_backend(reference: Reference) -> bool:

@@ -5,7 +5,7 @@ from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
-from chartproof.kubernetes.pods import Pod, pods_in, unmatched
+from chartproof.kubernetes.pods import Pod, pods_with, unmatched
 from chartproof.paths import FieldPath, each, fields
 
 Labels = Mapping[str, Any]
@@ -45,7 +45,13 @@ def is_empty(selector: Labels) -> bool:
 def policy_pods(release: Release, policy: Manifest) -> list[Pod]:
     """Return the pods that a PodDisruptionBudget or NetworkPolicy selects."""
     selector = fields(policy.body, "spec", POLICIES[policy.kind])
-    return [pod for pod in pods_in(release, policy.namespace) if selects(selector, pod)]
+    return selected_by(release, policy.namespace, selector)
+
+
+def selected_by(release: Release, namespace: str, selector: Labels) -> list[Pod]:
+    """Return the pods in a namespace that a selector matches."""
+    labeled = pods_with(release, namespace, fields(selector, "matchLabels"))
+    return [pod for pod in labeled if selects(selector, pod)]
 
 
 def _satisfies(expression: Labels, labels: Labels) -> bool:

@@ -218,7 +218,7 @@ class Manifest:
         return f"---\n# Source: {self.source}\n{self.text}\n"
 
 
-@lru_cache(maxsize=1024)
+@lru_cache(maxsize=16_384)  # A release with more documents than this would get no hit at all.
 def _parse_and_pickle(text: str) -> bytes:
     """Parse a document once, since most are the same in each render. Raises yaml.YAMLError.
 

@@ -14,6 +14,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.errors import did_you_mean
 
 Item = TypeVar("Item")
+Key = TypeVar("Key")
 
 
 @dataclass(frozen=True)
@@ -62,7 +63,9 @@ class Release:
 
     def of_kind(self, *kinds: str) -> list[Manifest]:
         """Return the objects of these kinds."""
-        return [manifest for manifest in self.manifests if manifest.kind in kinds]
+        if kinds not in self._cache:
+            self._cache[kinds] = [manifest for manifest in self.manifests if manifest.kind in kinds]
+        return [*self._cache[kinds]]
 
     def get(self, kind: str, name: str) -> Manifest:
         """Return an object by kind and by full or short name.
@@ -83,6 +86,24 @@ class Release:
         installed = "".join(str(document) for document in self.documents if not document.is_hook)
         hooks = "".join(str(document) for document in self.documents if document.is_hook)
         return f"{installed.strip()}\n{hooks}"
+
+
+def indexed_per_release(
+    find: Callable[[Release], Iterable[tuple[Key, Item]]],
+) -> Callable[[Release, Key], Sequence[Item]]:
+    """Turn a function that yields keys and items into one that looks up the items of a key."""
+
+    @wraps(find)
+    def look_up(release: Release, key: Key) -> Sequence[Item]:
+        if find not in release._cache:
+            index: dict[Key, list[Item]] = {}
+            for item_key, item in find(release):
+                index.setdefault(item_key, []).append(item)
+            release._cache[find] = index
+        items: Sequence[Item] = release._cache[find].get(key, ())
+        return items
+
+    return look_up
 
 
 def cached_per_release(

@@ -12,7 +12,7 @@ later hooks.
 from collections.abc import Iterator
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.kubernetes.hooks import events, unavailable_reason
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.references import Reference, find, references
@@ -25,14 +25,13 @@ def check(release: Release) -> Iterator[Finding]:
         return
 
     owners = {id(pod.owner) for pod in pods(release)}
-    all_references = list(references(release))
     reported = set()
 
-    for reference in all_references:
+    for reference in references(release):
         manifest = reference.manifest
         if id(manifest) not in owners or reference.optional:
             continue
-        for needed in _dependencies(release, all_references, reference):
+        for needed in _dependencies(release, reference):
             for event in sorted(events(manifest)):
                 key = (id(manifest), id(needed), event)
                 reason = unavailable_reason(needed, manifest, event)
@@ -42,22 +41,25 @@ def check(release: Release) -> Iterator[Finding]:
                     yield Finding.at(manifest, reference.path, message)
 
 
-def _dependencies(
-    release: Release, all_references: list[Reference], reference: Reference
-) -> Iterator[Manifest]:
+def _dependencies(release: Release, reference: Reference) -> Iterator[Manifest]:
     """Yield a reference's target and, for a ServiceAccount, its bindings and roles."""
     if needed := find(release, reference):
         yield needed
     if reference.kind != "ServiceAccount":
         return
 
-    for subject in all_references:
-        if subject.target != reference.target or "subjects" not in subject.path:
-            continue
-        binding = subject.manifest
+    for binding in _bindings_of(release, reference.target):
         yield binding
-        for role_ref in all_references:
-            if role_ref.manifest is binding and "roleRef" in role_ref.path:
-                role = find(release, role_ref)
-                if role:
-                    yield role
+        yield from _roles_of(release, binding)
+
+
+@indexed_per_release
+def _bindings_of(release: Release) -> Iterator[tuple[tuple[str, str, str], Manifest]]:
+    return ((it.target, it.manifest) for it in references(release) if "subjects" in it.path)
+
+
+@indexed_per_release
+def _roles_of(release: Release) -> Iterator[tuple[Manifest, Manifest]]:
+    for reference in references(release):
+        if "roleRef" in reference.path and (role := find(release, reference)):
+            yield reference.manifest, role

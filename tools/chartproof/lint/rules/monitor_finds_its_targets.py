@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watched_targets
+from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watches_any_target
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
@@ -30,14 +30,13 @@ def check(release: Release) -> Iterator[Finding]:
         if any(str(named) in SYSTEM_NAMESPACES for _, named in leaves(namespace_selector)):
             continue
 
-        candidates = watched_targets(release, monitor)
-        targets = selected_targets(monitor, candidates)
+        targets = selected_targets(release, monitor)
         target_kind = monitor.kind.removesuffix("Monitor")
         if targets:
             yield from _check_ports(monitor, targets)
         elif _has_unrendered_targets(release, monitor):
             continue
-        elif candidates or not namespace_selector:
+        elif not namespace_selector or watches_any_target(release, monitor):
             is_for_pods = target_kind == "Pod"
             yield Finding.at(
                 monitor,

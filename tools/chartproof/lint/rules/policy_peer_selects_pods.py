@@ -15,9 +15,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof.chart.rendering.release import Release
-from chartproof.kubernetes.pods import pods_in
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
-from chartproof.kubernetes.selectors import is_empty, selects
+from chartproof.kubernetes.selectors import is_empty, selected_by
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import FieldPath, each, fields
@@ -31,9 +30,8 @@ def check(release: Release) -> Iterator[Finding]:
         if policy.namespace in SYSTEM_NAMESPACES:
             continue
 
-        local_pods = pods_in(release, policy.namespace)
         for path, selector in _peers(policy.body):
-            if not any(selects(selector, pod) for pod in local_pods):
+            if not selected_by(release, policy.namespace, selector):
                 miss = nearest_miss(release, policy, selector)
                 is_certain = miss.severity is Severity.ERROR and _names_release(release, selector)
                 yield Finding.at(

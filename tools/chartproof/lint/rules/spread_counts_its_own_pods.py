@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof.chart.rendering.release import Release
-from chartproof.kubernetes.pods import Pod, pods, pods_in
+from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.reference_fields import mappings_at
-from chartproof.kubernetes.selectors import selects
+from chartproof.kubernetes.selectors import selected_by, selects
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import FieldPath, fields
@@ -32,10 +32,9 @@ def check(release: Release) -> Iterator[Finding]:
             if not selects(selector, pod):
                 yield _warn(release, pod, path, selector, "constraint does not count its own pods")
 
-        local_pods = pods_in(release, pod.owner.namespace)
         for terms in _ANTI_AFFINITY:
             for path, selector in _selectors(pod, terms):
-                if not any(selects(selector, other) for other in local_pods):
+                if not selected_by(release, pod.owner.namespace, selector):
                     yield _warn(release, pod, path, selector, "term selects no pod of the release")
 
 

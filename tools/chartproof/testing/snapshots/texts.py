@@ -116,7 +116,7 @@ def _digests(crds: Sequence[_Serialized]) -> Text:
     return _snapshot("".join(sorted(lines)), crds)
 
 
-@lru_cache(maxsize=4096)
+@lru_cache(maxsize=16_384)
 def _serialize(
     document: Manifest, masks: tuple[Mask, ...], app_version: str, downloads: Downloads | None
 ) -> tuple[_Serialized, ...]:
