@@ -1,7 +1,8 @@
 """Linting a chart: render every case, then run the rules and `helm lint`."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from typing import NamedTuple
@@ -27,12 +28,19 @@ from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.random_names import with_stable_names
 from chartproof.lint.rules import RULES, Rule
-from chartproof.lint.synthetic.generated import Reached, check_generated
+from chartproof.lint.synthetic.generated import (
+    GeneratedCases,
+    Reached,
+    check_generated,
+    generate_cases,
+)
 from chartproof.lint.unread_files import unread_files
 from chartproof.lint.values.context import LintContext
 from chartproof.lint.waivers import Waived, apply_waivers, check_rules, report_unused, waivers_of
-from chartproof.threads import parallel_map
+from chartproof.threads import alongside, parallel_map
 from chartproof.workspace import SETTINGS_FILE
+
+_Check = Callable[[], list[Finding]]
 
 _DEPRECATED = " is deprecated in v"
 """The text that identifies `helm lint`'s warnings about deprecated APIs. We drop those warnings.
@@ -105,17 +113,28 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
 
     progress.step("checking the written cases")
     outcomes = parallel_map(lambda case: _render_case(chart, case), cases)
-    by_case = parallel_map(lambda outcome: _check_case(outcome, options), outcomes)
-    found = zip(cases, by_case, strict=True)
+    regular = [outcome for outcome in outcomes if outcome.case.expected_failure is None]
+
+    def search() -> GeneratedCases | None:
+        is_wanted = options.generates_cases and regular and not chart.download
+        return generate_cases(chart, regular) if is_wanted else None
+
+    # The search takes longest, and can't be split up. So everything else is checked meanwhile.
+    with chart.on_disk() as copy:
+        checks: list[_Check] = [partial(_check_case, outcome, options) for outcome in outcomes]
+        checks += _chart_checks(chart, copy, regular, options)
+        generated_cases, results = alongside(search, checks)
+
+    found = zip(cases, results[: len(cases)], strict=True)
     findings = [_downgrade_rejected_defaults(finding, outcomes) for finding in across_cases(found)]
 
-    progress.step("checking the values and files")
-    regular = [outcome for outcome in outcomes if outcome.case.expected_failure is None]
-    findings += _check_chart(chart, regular, options)
+    all_cases = tuple(outcome.case.name for outcome in regular)
+    of_chart = dict.fromkeys(chain(unread_files(chart), *results[len(cases) :]))
+    findings += [replace(finding, cases=finding.cases or all_cases) for finding in of_chart]
 
     reached = None
-    if options.generates_cases and regular and not chart.download:
-        generated, reached, supplied = check_generated(chart, regular, findings)
+    if generated_cases:
+        generated, reached, supplied = check_generated(generated_cases, findings)
         if supplied and len(regular) == 1:
             findings = [_ask_for_values(finding, regular[0].case, supplied) for finding in findings]
         findings += generated
@@ -134,27 +153,26 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     )
 
 
-def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], options: LintOptions) -> list[Finding]:
-    """Run the checks that look at the whole chart. A finding without cases applies to all."""
+def _chart_checks(
+    chart: Chart, copy: Path, outcomes: Sequence[_Outcome], options: LintOptions
+) -> list[_Check]:
+    """Return the checks that look at the whole chart. A finding without cases applies to all."""
     for_helm = outcomes[:1] if options.is_quick else _cases_for_helm_lint(outcomes)
     rules = _rules(options, slow=_SLOW_CHART_CHECKS)
     if chart.download:  # Only its publisher could fix a finding about the chart's source.
         for_helm = []
         rules = [rule for rule in rules if rule.id in _VALUES_FILE_CHECKS]
 
-    with chart.on_disk() as copy:
-        by_helm = parallel_map(lambda outcome: list(_helm_lint(chart, copy, outcome)), for_helm)
-
     cases = [outcome.case for outcome in outcomes]
     sizes = {
         case.name: len(str(result)) for case, result in outcomes if isinstance(result, Release)
     }
     context = LintContext(with_fake_keys(chart), cases, sizes=sizes)
-    by_rules = parallel_map(lambda rule: list(rule.findings_of_chart(context)), rules)
 
-    all_cases = tuple(case.name for case in cases)
-    findings = dict.fromkeys(chain(unread_files(chart), *by_helm, *by_rules))
-    return [replace(finding, cases=finding.cases or all_cases) for finding in findings]
+    # These are generators, which do their work only when `list` is called.
+    by_helm = [_helm_lint(chart, copy, outcome) for outcome in for_helm]
+    by_rules = [rule.findings_of_chart(context) for rule in rules]
+    return [partial(list, findings) for findings in (*by_helm, *by_rules)]
 
 
 def _rules(options: LintOptions, slow: Sequence[str]) -> list[Rule]:

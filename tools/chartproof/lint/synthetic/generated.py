@@ -1,8 +1,9 @@
 """Lints the generated cases, to find the problems that the chart's written cases don't show."""
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import cache
 from itertools import chain
 from typing import NamedTuple
 
@@ -21,7 +22,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.reach import Reach, branches_of
-from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.chart.rendering.render import render
 from chartproof.chart.rendering.template_errors import missing_template
 from chartproof.errors import ChartproofError, InputError, Place, ProblemKind
@@ -87,14 +88,18 @@ class Generated(NamedTuple):
     supplied: list[str]
 
 
-def check_generated(
-    chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]], known: Collection[Finding]
-) -> Generated:
-    """Generate cases and lint them.
+class GeneratedCases(NamedTuple):
+    """A finished search, the branches that any case takes, and the written cases' templates."""
 
-    `outcomes` are the written cases, and `known` their findings. Each new problem is reported once.
-    The name of its case lists the fewest `--set` options that reproduce it.
-    """
+    search: Search
+    reach: Reach
+    templates: set[str]
+
+
+def generate_cases(
+    chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]]
+) -> GeneratedCases:
+    """Generate cases that reach what the written cases, whose `outcomes` these are, don't."""
     progress.step("generating cases")
     reach = Reach(chart, branches_of(chart))
     templates: set[str] = set()
@@ -104,6 +109,16 @@ def check_generated(
             templates |= _templates(result)
 
     search = generate(chart, [case for case, _ in outcomes], reach)
+    return GeneratedCases(search, reach, templates)
+
+
+def check_generated(cases: GeneratedCases, known: Collection[Finding]) -> Generated:
+    """Lint the generated cases. `known` are the findings of the written cases.
+
+    Each new problem is reported once. The name of its case lists the fewest `--set` options that
+    reproduce it.
+    """
+    search, reach, templates = cases
     reported = {key for finding in known for key in _keys(finding)}
     findings = [
         *_crashes(search, reported),
@@ -224,6 +239,21 @@ def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
             yield finding
 
 
+@cache
+def _by_key(rule: str) -> Callable[[Release, _Key], Sequence[tuple[int, Finding]]]:
+    """Return a function that looks up a rule's numbered findings in a release by their `_keys`.
+
+    Many findings are reproduced in the same release, which the rule then checks only once.
+    """
+
+    @indexed_per_release
+    def look_up(release: Release) -> Iterator[tuple[_Key, tuple[int, Finding]]]:
+        for number, finding in enumerate(_findings(RULES[rule], release)):
+            yield from ((key, (number, finding)) for key in _keys(finding))
+
+    return look_up
+
+
 def _is_missing_secret(finding: Finding) -> bool:
     """Return whether a finding is about a Secret that the chart needs, but doesn't render.
 
@@ -269,8 +299,11 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
 
     def same_finding(subset: Changes) -> Finding | None:
         release = search.result(subset)
-        others = _findings(RULES[finding.rule], release) if isinstance(release, Release) else ()
-        return next((other for other in others if _keys(other) & _keys(finding)), None)
+        if not isinstance(release, Release):
+            return None
+        look_up = _by_key(finding.rule)
+        others = dict(numbered for key in _keys(finding) for numbered in look_up(release, key)[:1])
+        return others[min(others)] if others else None
 
     def is_at_same_field(subset: Changes) -> bool:
         other = same_finding(subset)
