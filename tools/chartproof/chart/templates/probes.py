@@ -21,22 +21,25 @@ _MARKS_FILE = "!chartproof-marks.txt"
 _MARK_HELPER = """\
 {{- define "chartproof.mark" -}}
 {{- $scope := index . 0 -}}
-{{- $top := dict -}}
-{{- $maps := list (typeOf $top) "common.Values" -}}
-{{- if and (has (typeOf $scope) $maps) (hasKey $scope "Release") -}}
+{{- $top := false -}}
+{{- $map := "map[string]interface {}" -}}
+{{- if and (eq (typeOf $scope) $map "common.Values") (hasKey $scope "Release") -}}
 {{- $top = $scope -}}
-{{- else if or (kindIs "map" $scope) (kindIs "slice" $scope) -}}
-{{- range $_, $held := $scope -}}
-{{- if has (typeOf $held) $maps -}}
-{{- if hasKey $held "Release" -}}{{- $top = $held -}}{{- end -}}
+{{- else if eq (kindOf $scope) "map" "slice" -}}
+{{- range $scope -}}
+{{- if . -}}{{- if kindIs "map" . -}}
+{{- if and (eq (typeOf .) $map "common.Values") (hasKey . "Release") -}}{{- $top = . -}}{{- end -}}
+{{- end -}}{{- end -}}
 {{- end -}}
 {{- end -}}
-{{- end -}}
+{{- if $top -}}
 {{- $marks := get $top "chartproofMarks" | default dict -}}
 {{- $_ := set $marks (index . 1) true -}}
 {{- $_ := set $top "chartproofMarks" $marks -}}
 {{- end -}}
+{{- end -}}
 """
+"""This runs thousands of times in a render, so it makes the cheapest tests first."""
 _PRINT_MARKS = '{{ get . "chartproofMarks" | default dict | toJson }}'
 
 
