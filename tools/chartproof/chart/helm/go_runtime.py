@@ -1,4 +1,4 @@
-"""Go's garbage collector settings. They save 2 of 11 s when linting this repository's chart.
+"""Go's garbage collector settings. By default, collecting takes a third of each render.
 
 Go reads the environment that the process started with, so changing os.environ has no effect.
 """
@@ -6,15 +6,19 @@ Go reads the environment that the process started with, so changing os.environ h
 import os
 import sys
 
-TUNING = {"GOGC": "off", "GOMEMLIMIT": "120MiB"}
-"""Collect garbage only at this memory limit. A higher limit isn't faster."""
+TUNING = {"GOGC": "400", "GOMEMLIMIT": "768MiB"}
+"""Collect garbage when the heap has grown fivefold, and sooner once it nears the limit.
+
+The limit is below `render_limits.MAX_MIB`, so that garbage alone never stops a render. With a much
+lower one, Go would collect all the time for a large chart.
+"""
 
 
 def restart(*commands: str) -> None:
     """Re-execute the process with `TUNING` if it is running one of `commands`.
 
-    This costs 0.1 s, so use it only for commands that render a lot. It does nothing if chartproof
-    was called from another program, or if GOGC or GOMEMLIMIT is already set.
+    This starts Python twice, so use it only for commands that render a lot. It does nothing if
+    chartproof was called from another program, or if GOGC or GOMEMLIMIT is already set.
     """
     is_command = sys.orig_argv[1:] == sys.argv and len(sys.argv) > 1 and sys.argv[1] in commands
     is_tuned = any(name in os.environ for name in TUNING)
