@@ -108,16 +108,6 @@ class Peaks:
                         self._in_kb[process] = int(peak[1])
 
 
-def one_by_one(commands: Sequence[Command]) -> Cost:
-    """Run commands one after another, and return their total time and highest memory peak."""
-    costs = [cost(command) for command in commands]
-    return Cost(
-        sum(cost.wall for cost in costs),
-        sum(cost.cpu for cost in costs),
-        max(cost.peak_mb for cost in costs),
-    )
-
-
 def in_turns(contestants: Mapping[str, Callable[[], Cost]], rounds: int) -> dict[str, list[Cost]]:
     """Run each contestant once per round, so that a slow period affects all of them alike."""
     costs: dict[str, list[Cost]] = {name: [] for name in contestants}
@@ -134,12 +124,6 @@ def typical(costs: Sequence[Cost]) -> Cost:
         median(cost.cpu for cost in costs),
         median(cost.peak_mb for cost in costs),
     )
-
-
-def noise(costs: Sequence[Cost]) -> float:
-    """Return how much longer the slowest run took than the fastest: 0.1 means 10%."""
-    walls = [cost.wall for cost in costs]
-    return max(walls) / min(walls) - 1
 
 
 def _start(command: Command, output: int) -> subprocess.Popen[bytes]:

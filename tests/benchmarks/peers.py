@@ -8,7 +8,6 @@ from pathlib import Path
 
 from tests.benchmarks.measure import Command
 from tests.support.go_modules import HELM_UNITTEST
-from tests.support.tools import HELM4
 from tests.support.words import Words
 
 CHARTPROOF = Path(sys.executable).with_name("chartproof")
@@ -26,12 +25,6 @@ def check(project: Path, *options: str) -> Command:
     summary = f"chartproof: {len(cases_in(project)) + 1} cases"
     words: Words = [CHARTPROOF, "test", "chart", *options]
     return Command(words, project, summary, AS_INSTALLED)
-
-
-def lint(chart: Path) -> Command:
-    """Return the command that lints a chart with its defaults and every case."""
-    words: Words = [CHARTPROOF, "lint", chart]
-    return Command(words, chart.parent, env=AS_INSTALLED)
 
 
 def write_suites(project: Path) -> None:
@@ -55,8 +48,3 @@ def run_suites(project: Path, *options: str) -> Command:
     program = HELM_UNITTEST.optimized("./cmd/helm-unittest")
     words: Words = [program, *options, "-f", "../cases_test.yaml", "chart"]
     return Command(words, project, "Test Suites: 1 passed, 1 total")
-
-
-def helm_template(project: Path, case: Path) -> Command:
-    """Return the `helm template` command for a case. It only renders, and checks nothing."""
-    return Command([HELM4.path(), "template", "chart", "-f", case], project)

@@ -11,7 +11,7 @@ import os
 import sys
 
 from chartproof.errors import ChartproofError
-from tests.benchmarks.interfaces import workers
+from tests.benchmarks.interfaces import charts, workers
 from tests.benchmarks.interfaces.rows import FACTOR, OURS, Result, Row
 from tests.benchmarks.measure import Cost
 from tests.support.broker import Broker
@@ -37,6 +37,7 @@ def main() -> None:
     try:
         with Broker() as broker:
             results = [run(row) for row in workers.rows(broker) if only in row.name]
+        results += [run(row) for row in charts.rows() if only in row.name]
     except ChartproofError as error:
         sys.exit(str(error))
 
