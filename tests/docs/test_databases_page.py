@@ -1,4 +1,4 @@
-"""The apps of databases.md, django.md and from-pika.md on PostgreSQL: in a worker, and in tests."""
+"""The apps of databases.md and django.md on PostgreSQL: in a worker, and in tests."""
 
 from __future__ import annotations
 
@@ -45,7 +45,6 @@ EXTENDED = pytest.mark.extended
 PAGE = read_page("guides/workers/databases.md")
 RECIPES = read_files("guides/workers/databases.md") | read_files("guides/workers/django.md")
 TASKS_SETTING = RECIPES.pop("store/settings.py")
-PORTED = read_files("guides/workers/from-pika.md")
 OTHER_CONNECTIONS = """
 from pg_stat_activity where pid <> pg_backend_pid() and backend_type = 'client backend'
 """
@@ -138,6 +137,14 @@ class Refund(Entry, db.Model):
 
 with flask_app.app_context():
     db.create_all()
+"""
+DJANGO_HANDLER = """\
+from jobs import app
+from store.models import Booking
+
+@app.consumer("orders")
+def book(order: dict) -> None:
+    Booking.objects.get_or_create(id=order["id"], defaults={"item": order["item"]})
 """
 WEB_SETTINGS = """\
 SECRET_KEY = "secret"
@@ -551,11 +558,8 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
     assert worker.find("dead_lettered") == []
 
 
-def test_flask_consumer_ported_from_pika_stores_200_rows_from_two_busy_queues(
-    shop: Shop, postgres: Postgres
-) -> None:
+def test_flask_handlers_store_200_rows_from_two_busy_queues(shop: Shop, postgres: Postgres) -> None:
     File("web.py", FLASK_PROJECT).write(shop.folder)
-    File("ledger.py", PORTED["ledger.py"]).write(shop.folder)
     shop.broker.declare("refunds", x_queue_type="quorum")
     for name in ("orders", "refunds"):
         shop.send(name, None, *({"id": each, "amount": 30} for each in range(100)))
@@ -569,10 +573,10 @@ def test_flask_consumer_ported_from_pika_stores_200_rows_from_two_busy_queues(
     assert worker.find("failed") == []
 
 
-def test_django_consumer_ported_from_pika_survives_a_dropped_connection(
+def test_django_handler_survives_a_dropped_connection(
     django_shop: Shop, postgres: Postgres
 ) -> None:
-    File("store/tasks.py", PORTED["store/tasks.py"]).write(django_shop.folder)
+    File("store/tasks.py", DJANGO_HANDLER).write(django_shop.folder)
     django_shop.start()
     django_shop.send("orders", None, {"id": 1, "item": "cup"})
     wait_for_rows(postgres, "select count(*) from orders", (1,))

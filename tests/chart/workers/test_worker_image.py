@@ -133,7 +133,7 @@ def test_build_metadata_that_flux_appends_changes_no_pod_and_fits_the_labels(
     ids=["with a registry", "full name"],
 )
 def test_guides_migration_runs_the_workers_image(render: Render, name: dict[str, str]) -> None:
-    values = yaml.safe_load(read_files("guides/workers/web-app.md")["values-migrate.yaml"])
+    values = yaml.safe_load(read_files("guides/workers/databases.md")["values-migrate.yaml"])
     values["workerDefaults"]["image"] = {**name, "tag": "v1"}
 
     own = {image for image in images(render(values)) if "/library/" not in image}

@@ -94,7 +94,7 @@ def test_three_minutes_without_workers_leave_one_run(user: Reader) -> None:
 
 def test_failed_migration_leaves_the_old_worker_and_the_fixed_one_rolls_out(user: Reader) -> None:
     def migrate(script: str, options: str = "", code: int = 0) -> None:
-        values = yaml.safe_load(read_files("guides/workers/web-app.md")["values-migrate.yaml"])
+        values = yaml.safe_load(read_files("guides/workers/databases.md")["values-migrate.yaml"])
         values["workerDefaults"]["extraInitContainers"][0]["command"] = ["python3", "-c", script]
         (user.folder / "migrate.yaml").write_text(yaml.safe_dump(values))
         upgrade(user, f"-f migrate.yaml --force-conflicts {options}", code)

@@ -1,4 +1,4 @@
-"""The Django and Alembic recipes of web-app.md. tests/cluster/test_tutorial.py has the rest."""
+"""The migrations of databases.md, and django.md's task that is sent after the commit."""
 
 from __future__ import annotations
 
@@ -18,8 +18,7 @@ from tests.support.postgres import Postgres
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
-PAGE = read_page("guides/workers/web-app.md")
-RECIPES = read_files("guides/workers/web-app.md")
+PAGE = read_page("guides/workers/databases.md")
 DJANGO_RECIPES = read_files("guides/workers/django.md")
 # This migration is slow, so that every process would run it if none waited for the lock. Its index
 # waits for all running queries, and so deadlocks with a query that waits for the lock.
@@ -77,7 +76,7 @@ def test_simultaneous_migrations_succeed_and_only_a_committed_order_is_published
         "store/migrations/__init__.py": "",
         "store/migrations/0001_orders.py": MIGRATION,
         "migrate.py": migrate_script("With Django").text,
-        "ordering.py": RECIPES["ordering.py"],
+        "ordering.py": DJANGO_RECIPES["ordering.py"],
         "jobs.py": DJANGO_RECIPES["jobs.py"],
         "worker.py": DJANGO_RECIPES["worker.py"],
         "store/tasks.py": DJANGO_RECIPES["store/tasks.py"].replace('"mail"', repr(queue.queue)),
