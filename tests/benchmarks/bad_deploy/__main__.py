@@ -1,7 +1,7 @@
 """`make bench NAME=bad-deploy`: measures how long failing messages delay good ones.
 
 ONLY=TEXT selects the cases with that text in their name, and ROUNDS=1 runs each case only once.
-It writes their rows in docs/reference/worker-benchmarks.md, and prints JSON as its last line.
+It writes their rows in docs/reference/benchmarks.md, and prints JSON as its last line.
 A slow result doesn't fail the run.
 """
 
@@ -14,8 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from time import monotonic, sleep
 from typing import NamedTuple
 
+from tests.benchmarks import page
 from tests.benchmarks.bad_deploy.worker import COMMANDS, Worker, running_worker
-from tests.benchmarks.workers import page
 from tests.support.broker import Broker
 from tests.support.waiting import wait_until
 
@@ -24,7 +24,7 @@ GOOD = 150
 PER_SECOND = 5
 """Sending the good messages takes 30 seconds, so our and Dramatiq's first retries compete."""
 FILE_BYTES = 1000
-TABLE_HEAD = f"| the bad messages | {' | '.join(COMMANDS)} |\n|---|---|---|---|\n"
+HEADING = "Behind failing messages"
 
 Waits = dict[str, dict[str, list[float]]]
 """The longest wait of each round in seconds, by case and library."""
@@ -120,16 +120,15 @@ def check_backlog(broker: Broker, worker: Worker, backlog: int) -> None:
 
 def write_rows(results: Waits) -> None:
     """Put these results into the page's table, and keep the rows of the other cases."""
-    before, rest = page.PAGE.read_text().split(TABLE_HEAD)
-    table, after = rest.split("\n\n", maxsplit=1)
-    rows = {row.split("|")[1].strip(): row for row in table.splitlines()}
+    titles, rule, *old_rows = page.table(HEADING).splitlines()
+    rows = {row.split("|")[1].strip(): row for row in old_rows}
 
     for name, by_library in results.items():
         cells = [", ".join(map(str, waits)) for waits in by_library.values()]
         rows[name] = f"| {name} | {' | '.join(cells)} |"
 
-    table = "\n".join(rows[name] for name in CASES if name in rows)
-    page.PAGE.write_text(f"{before}{TABLE_HEAD}{table}\n\n{after}")
+    lines = [titles, rule, *(rows[name] for name in CASES if name in rows)]
+    page.replace_table(HEADING, "\n".join(lines) + "\n")
 
 
 if __name__ == "__main__":

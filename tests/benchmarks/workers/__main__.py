@@ -2,8 +2,8 @@
 
 All contestants take turns on one broker and one quorum queue, and each figure is the median of its
 runs. ONLY=TEXT selects the contestants with that text in "WORKLOAD: NAME", and QUICK=1 runs one
-short round. A full run writes docs/reference/worker-benchmarks.md and its picture. A slow result
-doesn't fail the run.
+short round. A full run updates its tables in docs/reference/benchmarks.md, and its picture. A slow
+result doesn't fail the run.
 """
 
 from __future__ import annotations
@@ -15,11 +15,12 @@ import sys
 from rich.console import Console
 
 from chartproof.errors import ChartproofError
-from tests.benchmarks.workers import page, picture
+from tests.benchmarks import page
+from tests.benchmarks.workers import picture
 from tests.benchmarks.workers.broker import prepare
 from tests.benchmarks.workers.contestants import WORKLOADS, Contestant
-from tests.benchmarks.workers.report import Runs, ratios, table
-from tests.benchmarks.workers.sample import Sample
+from tests.benchmarks.workers.report import Runs, markdown, ratios, table
+from tests.benchmarks.workers.sample import Sample, typical
 from tests.benchmarks.workers.timing import Timing
 from tests.support.broker import Broker
 
@@ -32,7 +33,6 @@ def main() -> None:
     try:
         with Broker() as broker:
             prepare(broker)
-            rabbitmq = broker.version
             for workload, contestants in WORKLOADS.items():
                 if chosen := [it for it in contestants if only in f"{workload}: {it.name}"]:
                     results[workload] = in_turns(chosen, broker, timing)
@@ -40,9 +40,17 @@ def main() -> None:
     except ChartproofError as error:
         sys.exit(str(error))
     if not only and timing == Timing.thorough():
-        page.write(results, timing, rabbitmq)
-        picture.draw(results)
+        update_docs(results)
     print(json.dumps({workload: ratios(runs) for workload, runs in results.items()}))
+
+
+def update_docs(results: dict[str, Runs]) -> None:
+    """Replace the two tables and the picture."""
+    by_cpu = markdown(results, lambda samples: 10_000 / typical(samples).cpu_10k)
+    by_clock = markdown(results, lambda samples: typical(samples).rate)
+    page.replace_table("Messages per CPU second", by_cpu)
+    page.replace_table("Messages per second", by_clock)
+    picture.draw(results)
 
 
 def in_turns(contestants: list[Contestant], broker: Broker, timing: Timing) -> Runs:
