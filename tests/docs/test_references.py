@@ -56,18 +56,24 @@ def test_api_page_matches_make_docs() -> None:
     assert read_page("reference/api.md") == api_page.page(), "run: make docs"
 
 
-def test_api_page_has_a_heading_for_each_public_name_and_each_of_its_links() -> None:
+def anchors_of_attributes(page: str) -> list[str]:
+    return re.findall(r'^- <a id="(\w+)">', page, re.M)
+
+
+def test_api_page_has_a_heading_for_each_public_name_and_an_anchor_for_each_link() -> None:
     page = read_page("reference/api.md")
     names = {*rabbitmq_workers.__all__, *rabbitmq_workers.testing.__all__}
+    anchors = {*headings_by_anchor(page), *anchors_of_attributes(page)}
 
     assert names <= set(re.findall(r"^### `(\w+)`$", page, re.M))
-    assert set(re.findall(r"\]\(#(.*?)\)", page)) <= headings_by_anchor(page).keys()
+    assert set(re.findall(r"\]\(#(.*?)\)", page)) <= anchors
 
 
-def test_api_page_links_to_no_anchor_that_two_headings_share() -> None:
+def test_api_page_links_to_no_anchor_that_two_entries_share() -> None:
     page = read_page("reference/api.md")
     headings = re.findall(r"^##.*", page, re.M)
     anchors = [anchor for heading in headings for anchor in headings_by_anchor(heading)]
+    anchors += anchors_of_attributes(page)
 
     linked = re.findall(r"\]\(#(.*?)\)", page)
 
@@ -83,6 +89,7 @@ def test_api_page_links_to_no_anchor_that_two_headings_share() -> None:
         "\n- `exchange`: ",
         "\nasync send_async(",
         "\nsend(",
+        "`attempts` ([`list[Attempt]`](#attempt)): ",
     ],
 )
 def test_api_page_links_names_but_not_parameters_and_marks_async_functions(text: str) -> None:

@@ -1,9 +1,11 @@
-"""Links the names on the page of the Python API to their entries."""
+"""Lays out the entries on the page of the Python API, and links the names in them."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import groupby
+from textwrap import indent
 from typing import NamedTuple
 
 BEFORE_HEADING = re.compile(r"^(?=#{2,4} )", re.M)
@@ -29,12 +31,26 @@ class Entry(NamedTuple):
     level: str = ""
     signature: str = ""
 
+    @property
+    def is_attribute(self) -> bool:
+        """True for a member of a class that is neither a method nor an option."""
+        _, _, member = self.name.partition(".")
+        return bool(member) and f"{member}(" not in self.signature
+
 
 def link_names(page: str) -> str:
     """Return the page with a link wherever an entry names another entry."""
     entries = list(_read_entries(page))
     names = {entry.name for entry in entries}
-    return "".join(_write_entry(entry, names) if entry.name else entry.text for entry in entries)
+
+    parts: list[str] = []
+    for are_attributes, group in groupby(entries, lambda entry: entry.is_attribute):
+        if are_attributes:
+            items = "".join(_write_attribute(entry, names) for entry in group)
+            parts.append(f"**Attributes:**\n\n{items}\n")
+        else:
+            parts.extend(_write_entry(it, names) if it.name else it.text for it in group)
+    return "".join(parts)
 
 
 def _read_entries(page: str) -> Iterator[Entry]:
@@ -56,19 +72,45 @@ def _read_entries(page: str) -> Iterator[Entry]:
 
 
 def _write_entry(entry: Entry, names: set[str]) -> str:
+    text = _link_text(entry, names)
+    parts = [f"{entry.level} `{entry.name}`", entry.signature]
+
+    # A code block can't hold links, so list the signature's types, unless the text links to them.
+    links = [_link(name, name) for name in _find_types(entry, names)]
+    if missing := [link for link in links if link not in text]:
+        parts.append(f"**Types:** {', '.join(missing)}")
+
+    return "\n\n".join([*parts, text])
+
+
+def _write_attribute(entry: Entry, names: set[str]) -> str:
+    """Write an item of a list, as for a parameter, with an anchor in place of a heading."""
+    _, _, member = entry.name.partition(".")
+    item = f'- <a id="{_anchor(entry.name)}"></a>`{member}`'
+
+    _, *code, _ = entry.signature.splitlines()
+    if declared := " ".join(code).removeprefix(member).strip(":= "):
+        types = _find_types(entry, names)
+        item += f" ({_link(declared, types[0])})" if types else f" (`{declared}`)"
+
+    # In Python-Markdown, a second paragraph needs four spaces, and a blank line after it.
+    text = indent(_link_text(entry, names), "    ").strip()
+    end = "\n\n" if "\n\n" in text else "\n"
+    return f"{item}: {text}{end}"
+
+
+def _link_text(entry: Entry, names: set[str]) -> str:
     def link_code(code: re.Match[str]) -> str:
         target = code["name"] and _find_target(code["name"], entry, names)
         return _link(code["name"], target) if target else code[0]
 
-    parts = [f"{entry.level} `{entry.name}`", entry.signature]
+    return CODE.sub(link_code, entry.text)
 
-    # A code block can't hold links, so list the signature's types below it.
+
+def _find_types(entry: Entry, names: set[str]) -> list[str]:
+    """Return the other entries that the signature of `entry` names."""
     types = dict.fromkeys(TYPE.findall(entry.signature))
-    if links := [_link(name, name) for name in types if name in names and name != entry.name]:
-        parts.append(f"**Types:** {', '.join(links)}")
-
-    parts.append(CODE.sub(link_code, entry.text))
-    return "\n\n".join(parts)
+    return [name for name in types if name in names and name != entry.name]
 
 
 def _find_target(name: str, entry: Entry, names: set[str]) -> str | None:
@@ -86,5 +128,8 @@ def _find_target(name: str, entry: Entry, names: set[str]) -> str | None:
 
 
 def _link(text: str, target: str) -> str:
-    anchor = target.replace(".", "").lower()
-    return f"[`{text}`](#{anchor})"
+    return f"[`{text}`](#{_anchor(target)})"
+
+
+def _anchor(name: str) -> str:
+    return name.replace(".", "").lower()

@@ -33,6 +33,16 @@ CONFIG: Any = {
     "summary": False,
 }
 
+GUIDES = {
+    "app.App": "[Write your first worker](../getting-started/first-worker.md#2-write-the-service)",
+    "app.App.task": "[Tasks](../guides/workers/tasks.md)",
+    "app.App.consumer": "[Handlers](../guides/workers/handlers.md)",
+    "app.App.periodic": "[Run on a schedule](../guides/workers/periodic.md)",
+    "handlers.Lifespan": "[Start and stop](../guides/workers/handlers.md#start-and-stop)",
+    "testing.broker.MemoryBroker.produce": "[Run a batch](../guides/workers/batches.md#test-it)",
+}
+"""The objects whose docstring has nearly the same example as a guide, and a link to that guide."""
+
 
 def main() -> None:
     """Write the page."""
@@ -45,7 +55,7 @@ def page() -> str:
         "rabbitmq_workers",
         search_paths=[ROOT / "apps"],
         docstring_parser="google",
-        extensions=griffe.load_extensions(PlainAttributes()),
+        extensions=griffe.load_extensions(PlainAttributes(), ExamplesInGuides()),
     )
     loader = ChoiceLoader([FileSystemLoader(TEMPLATES), PackageLoader("griffe2md")])
     environment = griffe2md.prepare_env(Environment(loader=loader))  # noqa: S701 (not HTML)
@@ -79,10 +89,21 @@ class PlainAttributes(griffe.Extension):
             attribute.value = repr(defaults[name]) if name in defaults else None
 
     def on_attribute_instance(self, *, attr: griffe.Attribute, **_others: Any) -> None:
-        """Hide what `__init__` assigns, which would look like a default, and private names."""
-        has_private_name = re.search(r"\b_[A-Z]", str(attr.value))
-        if attr.labels == {"instance-attribute"} or has_private_name:
+        """Hide a value that is no plain default: what `__init__` assigns, or our internals."""
+        is_internal = re.search(r"\b_[A-Z]|^field\(", str(attr.value))
+        if attr.labels == {"instance-attribute"} or is_internal:
             attr.value = None
+
+
+class ExamplesInGuides(griffe.Extension):
+    """Links to a guide in place of a docstring's example, which is there for your editor."""
+
+    def on_package(self, *, pkg: griffe.Module, **_others: Any) -> None:
+        """Replace the examples of the objects in `GUIDES`. An example ends its docstring."""
+        for name, link in GUIDES.items():
+            docstring = pkg[name].docstring
+            text, _example = docstring.value.split("\nExample:\n")
+            docstring.value = f"{text}\nFor an example, see {link}."
 
 
 if __name__ == "__main__":
