@@ -101,6 +101,16 @@ def test_command_page_reaches_the_last_subcommand(command: str) -> None:
     assert f"\n## {command}\n" in command_pages.page(command.split()[0])
 
 
+def test_command_page_links_to_what_it_has_shown_and_keeps_what_differs() -> None:
+    text = section(command_pages.page("workers"), "workers produce")
+    shown, notes = text.rsplit("```", 1)
+
+    assert "The queue to publish to. Required." in shown  # `workers run` has another MQ_QUEUE.
+    assert "MQ_LOG_LEVEL" not in shown
+    assert "`MQ_LOG_LEVEL`" in notes
+    assert "The exit codes are those of [`workers run`](#workers-run)." in notes
+
+
 @pytest.mark.parametrize("path", PAGES, ids=page_name)
 def test_commands_and_their_options_exist(path: Path) -> None:
     page = path.read_text("utf-8")
