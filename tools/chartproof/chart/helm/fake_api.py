@@ -143,7 +143,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     server: _Server
     protocol_version = "HTTP/1.1"
-    # Without buffering and with Nagle's algorithm, each lookup took 94 ms.
+    # Without buffering and with Nagle's algorithm, each lookup would take about 90 ms.
     wbufsize = -1
     disable_nagle_algorithm = True
 
