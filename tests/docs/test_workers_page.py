@@ -231,7 +231,7 @@ def test_installed_workers_record_spans_under_opentelemetry(
 ) -> None:
     shop_broker.declare("orders", x_queue_type="quorum")
     with shop_broker.channel() as channel:
-        channel.basic_publish("", "orders", b"an order")
+        channel.basic_publish("", "orders", b"Hello World 1!")  # The sample consumer runs.
     environment = {
         "MQ_QUEUE": "orders",
         "MQ_TRACE": "true",
