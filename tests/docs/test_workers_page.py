@@ -282,6 +282,13 @@ def test_refused_project_ships_its_library_after_the_export_that_the_error_names
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
 
     assert done.returncode == 0, done.stderr
+    if project == "poetry index":
+        # Poetry also exports the index. Both the error and the guide say to delete that line.
+        with pytest.raises(ConfigError, match="names an index"):
+            collect(tmp_path)
+        exported = tmp_path / "requirements.txt"
+        exported.write_text(re.sub(r"(?m)^--index-url .*\n", "", exported.read_text()))
+
     line = "own-library==1.0" if project.endswith("index") else f"own-library @ {wheel}"
     assert line in collect(tmp_path).files["requirements.txt"]
 
