@@ -238,9 +238,9 @@ def test_broken_chart_stops_no_other_and_is_named_at_the_end(run: Run) -> None:
     append("chartproof.yaml", WAIVER)
     code, out, err = run("lint")
     assert code == 2
-    assert "==> charts/mail\ncharts/base/templates/_all.tpl:7: error: the Service selects" in out
+    assert "==> charts/mail\ncharts/base/templates/_all.tpl:7: warning: the Service selects" in out
     assert "==> charts/cart" not in out
-    assert out.splitlines()[-1].startswith("1 error, 0 warnings, ")
+    assert out.splitlines()[-1].startswith("0 errors, 1 warning, ")
     assert out.endswith(", 1 waived in 2 cases of 2 charts\n")
     assert err.startswith("other/alone/Chart.yaml:4:5: ")
     assert err.endswith("1 chart could not be checked: other/alone\n")
@@ -301,7 +301,7 @@ def test_baseline_hides_old_findings_wherever_they_move_but_no_new_one(
     assert ", 1 known in 1 case" in out
 
     append("templates/more.yaml", '{{ include "base.service" . | replace "cart" "more" }}')
-    code, out, _ = run("lint")
+    code, out, _ = run("lint", "--strict")
     assert code == 1
     assert ("Service/more" in out, "Service/cart" in out) == (True, False)
 
