@@ -20,15 +20,15 @@ def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
         "secrets_dir": tmp_path,
     }
     producer, consumer = flow.start()
-    broker.add_user(user, "second")
+    broker.add_user(user, "s3cret")
     broker.disconnect(user)
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="refused")
-    file.write_text("second")
+    file.write_text("s3cret")
     flow.wait_for_recovery(within=10.0)
     flow.stop_and_verify()
     broker.delete_user(user)
-    assert "second" not in str(producer.lines + consumer.lines)
+    assert "s3cret" not in str(producer.lines + consumer.lines)
 
 
 def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> None:
