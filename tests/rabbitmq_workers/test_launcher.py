@@ -94,6 +94,13 @@ def book(order: dict): ...
 """
 
 
+HANG_UP = """
+import signal
+signal.signal(signal.SIGHUP, signal.SIG_DFL)  # The tests may run under nohup.
+signal.raise_signal(signal.SIGHUP)
+"""
+
+
 @pytest.fixture
 def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Provide the current folder, with a valid app in shop.py."""
@@ -113,8 +120,9 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ("values shop:app", "import os; os._exit(0)"),
         *[
             ("values shop:app", f"import os, signal; os.kill(os.getpid(), signal.{name})")
-            for name in ("SIGINT", "SIGTERM", "SIGHUP", "SIGKILL")
+            for name in ("SIGINT", "SIGTERM", "SIGKILL")
         ],
+        ("values shop:app", HANG_UP),
     ],
 )
 def test_values_that_fails_in_any_way_prints_only_the_line_that_stops_helm(
