@@ -15,6 +15,7 @@ from admin.commands.queues import (
     read_queues,
     select_own,
 )
+from admin.commands.routes import route_findings
 from admin.commands.wait import revision_status
 from admin.common.errors import ApiError, LoginError, UnreachableError
 from admin.common.findings import Finding, show, show_findings
@@ -123,7 +124,7 @@ def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
 def _read_queues(
     settings: Settings, release: Release, brokers: Sequence[Broker]
 ) -> tuple[list[Queue], list[Finding]]:
-    """Return the queues, and the findings about their policies and leaders. Raises AdminError."""
+    """Return the queues, and findings on their policies, routes and leaders. Raises AdminError."""
     # Without a majority every queue is down, and their errors would bury the cause.
     candidates = [broker for broker in brokers if broker.has_majority]
     if not candidates:
@@ -134,7 +135,8 @@ def _read_queues(
     with closing(connect(settings, release, broker.host)) as api:
         queues = read_queues(api, release)
         leaderless = leaderless_findings(api, select_own(queues, release), release)
-        return queues, [*override_findings(api, release), *leaderless]
+        unroutable = route_findings(api, release)
+        return queues, [*override_findings(api, release), *unroutable, *leaderless]
 
 
 def _has_errors(findings: Sequence[Finding]) -> bool:
