@@ -191,6 +191,7 @@ class FailurePath:
         else:
             attempt = ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
             self._scheduler.keep(delivery, attempt)
+            self._metrics.kept.inc()
             fields |= {"retry": f"in {KEEP_SECONDS} s", "reason": self._explain_keeping(error)}
             logs.event("kept", logging.WARNING, **fields)
 

@@ -186,6 +186,7 @@ class ConsumerMetrics(Metrics):
         self.given_up = self._counter(
             "given_up_total", "Messages left to the broker without a confirmed copy"
         )
+        self.kept = self._counter("kept_total", "Failed messages that couldn't become dead letters")
         self.stale = self._counter("stale_acks_total", "Messages finished too late for an ack")
         self.restarts = self._counter("restarts_total", "Restarts because of a stuck handler")
         self.handler_seconds = Histogram(

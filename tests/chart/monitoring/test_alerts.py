@@ -334,6 +334,14 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         },
         {"RabbitMQMessagesStuck"},
     ),
+    "a worker keeps a message, and tries it again every ten minutes": (
+        worker("kept_total", " ".join(f"{count}x9" for count in range(13)), "consumer"),
+        {"RabbitMQMessagesStuck"},
+    ),
+    "a kept message has become a dead letter long ago": (
+        worker("kept_total", "0x60 1x59", "consumer"),
+        set(),
+    ),
     "RabbitMQ's delayed retry holds messages": (holding("theirs.v1", others=1), set()),
     "an own image's retry waits": (holding("own", others=1), set()),
     "Celery's countdowns wait": (holding("celery_delayed_12", ready=20000), set()),

@@ -72,6 +72,15 @@ def test_failed_message_stays_in_a_queue_without_a_dead_letter_queue(
     assert left_after(consumer, harness) == [b"bad"]
 
 
+def test_kept_message_is_counted_for_the_alert(harness: WorkerHarness) -> None:
+    declare_like_pika(harness)
+    harness.publish(b"reject", b"good")
+    consumer = start(harness)
+    consumer.wait_for("kept")
+
+    assert consumer.metric("kept_total") == 1
+
+
 def test_kept_messages_do_not_hold_up_the_queue(harness: WorkerHarness) -> None:
     declare_like_pika(harness)
     harness.publish(*[b"reject"] * 12, b"good")

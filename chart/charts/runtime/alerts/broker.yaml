@@ -166,6 +166,7 @@
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
 # RabbitMQ doesn't export `messages_dlx`, the messages that wait to be dead-lettered, so the reconciler does for the release's
 # queues. Elsewhere, count those that are neither ready nor unacknowledged, unless a delayed retry would count too.
+# A worker counts a kept message once every 10 minutes, so a window of 15 minutes sees it 1.5 times on average.
 - alert: RabbitMQMessagesStuck
   to: queues
   expr: |
@@ -175,11 +176,12 @@
       - $counts_messages_ready{$queues}
       - $counts_messages_unacked{$queues}
     ) > $threshold
+    or on (queue) round(sum by (queue) (increase(workers_kept_total{$workers}[15m])) / 1.5) > $threshold
   for: 10m
   threshold: 0
   severity: warning
   summary: Delayed or dead messages cannot reach their queue
-  description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
+  description: '{{ $value }} messages cannot leave {{ $labels.queue }}{{ with $labels.vhost }} (virtual host {{ . }}){{ end }} for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
 # The reconciler reaches any one broker in each pass, so take the earliest of the recent dates.
 - alert: RabbitMQCertificateExpires
   to: reconciler
