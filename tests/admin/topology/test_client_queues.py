@@ -193,13 +193,18 @@ def advised_entry(finding: Finding) -> Any:
 
 
 @pytest.mark.parametrize(
-    ("name", "place", "runbook"),
-    [("jobs", "on your machine", DEAD_LETTERS), ("test", "in its consumer's pod", "")],
+    ("name", "targets", "place", "runbook"),
+    [
+        ("jobs", ("jobs.dead",), "on your machine", DEAD_LETTERS),
+        ("test", ("test.dead",), "in its consumer's pod", ""),
+        ("test", ("failed",), "on your machine", DEAD_LETTERS),
+        ("test", ("failed", "test.dead"), "on your machine", DEAD_LETTERS),
+    ],
 )
-def test_doctor_suggests_the_consumers_pod_for_dead_letters_only_if_it_has_workers(
-    deployment: Deployment, name: str, place: str, runbook: str
+def test_doctor_suggests_the_consumers_pod_only_if_it_can_read_the_dead_letters(
+    deployment: Deployment, name: str, targets: tuple[str, ...], place: str, runbook: str
 ) -> None:
-    queue = Queue("/", name, "quorum", "running", 0, 0, 0, 5, 1, 0, 0, 1, 1, (f"{name}.dead",))
+    queue = Queue("/", name, "quorum", "running", 0, 0, 0, 5, 1, 0, 0, 1, 1, targets)
     (finding,) = queue_findings(queue, Release(**described(deployment.render(CONSUMER))))
 
     assert place in finding.next_step

@@ -299,7 +299,9 @@ def _classic_findings(queue: Queue, subject: str, release: Release) -> Iterator[
 def _dead_letter_finding(queue: Queue, subject: str, has_workers_pod: bool) -> Finding:
     message = f"dead letters: {queue.dead}"
     commands = "; ".join(_list_command(queue.name, target) for target in queue.dead_letter_queues)
-    if has_workers_pod:
+
+    # A worker's user may not read the other queues that are bound to a dead-letter exchange.
+    if has_workers_pod and queue.dead_letter_queues == (f"{queue.name}.dead",):
         step = f"List them by cause, in its consumer's pod: {commands}"
         return Finding("warning", "dead-letters", subject, message, step)
 
