@@ -6,7 +6,7 @@ import argparse
 import re
 import sys
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import timedelta
 from typing import Any, NamedTuple
 
@@ -79,6 +79,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
     redrive or purge stay in that queue, in their order.
 
     The command exits with 1 if it skipped a dead letter, or if another client is reading the queue.
+    In a worker's pod, it also exits with 1 if the queue's dead letters go somewhere else.
     """
     connection, settings = load_settings(ProcessSettings)
     if arguments.queue is None:
@@ -107,14 +108,20 @@ def dead(arguments: argparse.Namespace) -> Exit:
 
 
 def _act_on_one(queue: str, read: Read, arguments: argparse.Namespace) -> Exit:
+    # Still read QUEUE.dead, which may hold dead letters from before the route was changed.
+    other_route = None if arguments.exact else _explain_other_route(arguments.queue)
+    if other_route:
+        print(other_route, file=sys.stderr)
+
     act: Action = arguments.act
     try:
-        return act(lambda: read(queue))
+        result = act(lambda: read(queue))
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error), _explain_refusal(error, queue, arguments))
     except UnreadableQueueError as error:
         print(error, file=sys.stderr)
         return Exit.FAILED
+    return Exit.FAILED if other_route else result
 
 
 def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespace) -> Exit:
@@ -157,15 +164,10 @@ def _find_dead_letter_queues() -> DeadLetterQueues:
     _, settings = load_settings(ConsumerSettings)
     names, problems = [], []
     for queue in _consumed_queues(settings):
-        own = resolve(settings.options, {}, settings.queues.get(queue, {}))
-        exchange, key = own["dead_letter_exchange"], own["dead_letter_routing_key"]
-
-        if exchange and exchange != queue + DEAD_SUFFIX:
-            problems.append(
-                f"{queue} sends its dead letters to the exchange {exchange}. To list them, name the"
-                " queue that is bound to that exchange, and add --exact."
-            )
-        elif key and not exchange:
+        exchange, key = _custom_route(queue, settings)
+        if exchange:
+            problems.append(_explain_route(queue, exchange, key))
+        elif key:
             names.append(key)
         elif queue.endswith(DEAD_SUFFIX):
             names.append(queue)  # A dead-letter queue has no dead-letter queue of its own.
@@ -173,6 +175,35 @@ def _find_dead_letter_queues() -> DeadLetterQueues:
             names.append(queue + DEAD_SUFFIX)
 
     return DeadLetterQueues(list(dict.fromkeys(names)), problems)
+
+
+def _custom_route(queue: str, settings: ConsumerSettings) -> tuple[str, str]:
+    """Return the exchange and the key of a queue's dead letters. Both are empty for QUEUE.dead."""
+    own = resolve(settings.options, {}, settings.queues.get(queue, {}))
+    exchange, key = own["dead_letter_exchange"], own["dead_letter_routing_key"]
+    return ("", "") if (exchange or key) == queue + DEAD_SUFFIX else (exchange, key)
+
+
+def _explain_route(queue: str, exchange: str, key: str) -> str:
+    if not exchange:
+        return f"{queue} sends its dead letters to the queue {key}. Name it, and add --exact."
+
+    with_key = f" with the routing key {key}" if key else ""
+    return (
+        f"{queue} sends its dead letters to the exchange {exchange}{with_key}. Name the queue that"
+        " is bound to that exchange, and add --exact. Use the administrator's credentials, because"
+        " a worker's user usually may not read that queue."
+    )
+
+
+def _explain_other_route(queue: str) -> str | None:
+    """Say where a queue's dead letters go, if a worker's variables don't name QUEUE.dead."""
+    with suppress(ConfigError):  # A mistake in the worker's settings must not stop a repair.
+        _, settings = load_settings(ConsumerSettings)
+        exchange, key = _custom_route(queue, settings)
+        if exchange or key:
+            return _explain_route(queue, exchange, key)
+    return None
 
 
 def _consumed_queues(settings: ConsumerSettings) -> list[str]:

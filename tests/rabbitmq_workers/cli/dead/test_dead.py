@@ -236,6 +236,45 @@ def test_list_without_a_queue_covers_the_workers_queues_and_names_the_unreadable
     assert done.returncode == Exit.FAILED
 
 
+@pytest.mark.parametrize("command", ["list", "show", "redrive", "purge --yes"])
+def test_command_says_that_the_dead_letters_of_its_queue_go_elsewhere(
+    harness: WorkerHarness, command: str
+) -> None:
+    route = {"MQ_DEAD_LETTER_EXCHANGE": "failures", "MQ_DEAD_LETTER_ROUTING_KEY": "orders.failed"}
+    pod = {"MQ_URL": harness.broker.url(), "MQ_QUEUES": json.dumps({harness.queue: route})}
+
+    done = program.run("dead", *command.split(), harness.queue, **pod)
+
+    assert "to the exchange failures with the routing key orders.failed" in done.stderr
+    assert done.returncode == Exit.FAILED
+
+
+def test_letters_from_before_a_change_of_route_can_still_be_redriven(
+    harness: WorkerHarness,
+) -> None:
+    plant(harness, ["old"])
+    queues = {harness.queue: {"MQ_DEAD_LETTER_ROUTING_KEY": "failed"}}
+    pod = {"MQ_URL": harness.broker.url(), "MQ_QUEUES": json.dumps(queues)}
+
+    done = program.run("dead", "redrive", harness.queue, **pod)
+
+    assert "sends its dead letters to the queue failed" in done.stderr
+    assert ids(harness, harness.queue) == ["old"]
+
+
+def test_usual_route_or_that_of_another_queue_is_not_mentioned(harness: WorkerHarness) -> None:
+    routed = {"MQ_DEAD_LETTER_EXCHANGE": "failures"}
+    for queues in (
+        {harness.queue: {}, "other": routed},
+        {harness.queue: {"MQ_DEAD_LETTER_EXCHANGE": harness.dead}},
+        {harness.queue: {"MQ_DEAD_LETTER_ROUTING_KEY": harness.dead}},
+        {harness.queue: {"MQ_RETRIES": "invalid"}},
+    ):
+        pod = {"MQ_URL": harness.broker.url(), "MQ_QUEUES": json.dumps(queues)}
+        done = program.run("dead", "list", harness.queue, **pod)
+        assert (done.returncode, done.stderr) == (Exit.DRAINED, "")
+
+
 def test_list_without_a_queue_finds_an_id_in_any_queue_of_the_app(
     harness: WorkerHarness, other: WorkerHarness, tmp_path: Path
 ) -> None:
