@@ -273,7 +273,12 @@ def _has_failed(reader: LetterReader, letter: DeadLetter) -> bool:
     if reader.arguments.id or reader.arguments.cause:
         return True
     if reader.arguments.exact and letter.type in (UNKNOWN, "expired"):
-        reader.skipped["No failure is recorded, so these may be live messages."] += 1
+        reason = (
+            f"No failure is recorded, so these may be live messages. If {reader.scan.queue} holds"
+            " only dead letters, select them by their cause, such as expired. To see how, run"
+            " `workers dead purge --help`."
+        )
+        reader.skipped[reason] += 1
         return False
     if letter.type == UNKNOWN:
         reader.skipped[f"No failure is recorded. To purge these too, pass --cause {UNKNOWN}."] += 1

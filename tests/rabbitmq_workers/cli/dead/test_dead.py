@@ -394,6 +394,18 @@ def test_purge_spares_fresh_messages_and_retries_in_a_live_queue(harness: Worker
     assert harness.broker.depth(harness.queue) == 2
 
 
+def test_purge_says_how_to_delete_the_expired_letters_that_it_spares(
+    harness: WorkerHarness,
+) -> None:
+    death = {"reason": "expired", "queue": harness.queue}
+    plant_raw(harness, BasicProperties(headers={"x-death": [death]}))
+    words = ["dead", "purge", harness.dead, "--exact", "--yes"]
+    purge = partial(program.run, *words, MQ_URL=harness.broker.url())
+
+    assert "select them by their cause, such as expired" in purge().stdout
+    assert purge("--cause", "expired").stdout == f"purged 1 from {harness.dead}\n"
+
+
 @pytest.mark.parametrize("queue_type", ["quorum", "classic"])
 def test_letters_that_another_scan_holds_are_an_error_and_not_a_count(
     harness: WorkerHarness, queue_type: str
