@@ -42,8 +42,9 @@ application's bindings and users.
 
     {{- if $state }}
       - {{ .path }} {{ $state }}, but these values would start the sample {{ .role }}. A values file
-        is probably missing, or the pipe to `-f -` was empty. Pass all your values. To run the sample
-        on purpose, add `--set {{ $request }}`
+        is probably missing, or the pipe to `-f -` was empty. Pass all your values. To run your own
+        code, set {{ .path }}.{{ $key }}. To run the sample on purpose, add
+        `--set {{ $request }}`
     {{- end }}
   {{- end }}
 {{- end -}}

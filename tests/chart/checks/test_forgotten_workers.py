@@ -73,6 +73,15 @@ def test_upgrade_that_would_start_a_sample_is_refused_until_it_asks_for_the_samp
     assert render(load_values(sets=[each for each in (after, *advice) if each]), options).manifests
 
 
+@pytest.mark.parametrize("before", [BROKER_ONLY, APP])
+def test_refusal_of_a_consumer_names_its_handler(render: Render, before: str) -> None:
+    forgetful = values("producer.enabled=false,consumer.queues={orders}")
+
+    (error,) = refusals(render, forgetful, upgrade_of(render, before))
+
+    assert "To run your own code, set consumer.handler." in error
+
+
 @pytest.mark.parametrize(
     ("before", "after"),
     [
