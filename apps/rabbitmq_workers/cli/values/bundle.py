@@ -7,6 +7,7 @@ import json
 import math
 import os
 import re
+import shlex
 import shutil
 import stat
 import subprocess
@@ -26,6 +27,7 @@ from rabbitmq_workers.cli.values.requirements import (
     refuse_credentials,
 )
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime.loader import LIBRARIES
 
 KIB = 1024
 MAX_CODE_BYTES = 248 * KIB
@@ -37,6 +39,8 @@ HEADER = "# From: workers values "
 TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
 TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
 """A folder with one of these is a virtualenv, a cache or a Helm chart."""
+INSTALL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "*.dist-info", "EGG-INFO", "os.py")
+"""A folder with one of these holds installed packages or Python itself, and not the app's code."""
 PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
 )
@@ -70,17 +74,23 @@ class Bundle:
         if not self.left_out:
             return
 
-        used = {folder for path in self.files for folder in PurePosixPath(path).parents}
+        groups = self.group(self.left_out)
         lines = set()
         for path, reason in self.left_out.items():
-            name = path
-            unused = [folder for folder in PurePosixPath(path).parents[:-1] if folder not in used]
-            if unused and reason in ("", IGNORED):
-                name = f"{unused[-1]}/"
+            name = groups[path] if reason in ("", IGNORED) else path
             lines.add(f"  {name}: {reason}" if reason else f"  {name}")
 
         yield "Leaving out (--include adds what the app needs):"
         yield from sorted(lines)
+
+    def group(self, paths: Collection[str]) -> dict[str, str]:
+        """Map each path to its outermost folder that ships nothing, or else to itself."""
+        used = {folder for path in self.files for folder in PurePosixPath(path).parents}
+        groups = {}
+        for path in paths:
+            unused = [folder for folder in PurePosixPath(path).parents[:-1] if folder not in used]
+            groups[path] = f"{unused[-1]}/" if unused else path
+        return groups
 
 
 class _CannotShipError(Exception):
@@ -136,7 +146,9 @@ def collect(
             if path.endswith(".py"):
                 bundle.warnings.append(f"The pods can't import {path}, because {error}.")
 
-    _check_imported(folder, imported, visible - bundle.files.keys(), bundle)
+    ignored = _check_imported(folder, imported, visible - bundle.files.keys(), bundle)
+    ignored += _check_skipped(folder, _own_modules(folder, imported, skipped) - selected)
+    bundle.warnings += _describe_ignored(ignored, bundle)
     for pattern, paths in matches.items():
         _check_included(pattern, paths, bundle)
     for path, text in bundle.files.items():
@@ -203,22 +215,69 @@ def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
 
 def _check_imported(
     folder: Path, imported: Collection[Path], left_out: set[str], bundle: Bundle
-) -> None:
-    """Raise ConfigError if the pods would lack a module or package that the app has imported."""
+) -> list[str]:
+    """Raise ConfigError if the pods would lack a module or package that the app has imported.
+
+    Those that git ignores are returned instead. The app may import such a file only if it exists,
+    as Django projects do local settings.
+    """
     used = {place for file in imported for place in (file, *file.parents)}
-    for path in sorted(path for path in left_out if folder / path in used):
+    missing = sorted(path for path in left_out if folder / path in used)
+    for path in missing:
         reason = bundle.left_out[path] or "it is a link to a folder, or a compiled module"
         if reason != IGNORED:
             raise ConfigError(
                 f"The app imports {path}, but the pods can't have it, because {reason}. Change"
                 " that, or build a custom image and pass --no-code."
             )
+    return missing
 
-        # The app may import such a file only if it exists, as Django projects do local settings.
-        bundle.warnings.append(
-            f"The app imports {path}, which git ignores. If the pods need that file, pass"
-            f" --include {path}."
+
+def _own_modules(folder: Path, imported: Collection[Path], skipped: set[str]) -> set[str]:
+    """Return the imported files in the skipped folders, except for those of installed packages."""
+    prefixes = tuple(path for path in skipped if path.endswith("/"))
+    files = {Path(os.path.normpath(file)) for file in imported}
+    paths = {file.relative_to(folder).as_posix() for file in files if file.is_relative_to(folder)}
+    return {path for path in paths if path.startswith(prefixes) and not _is_installed(folder, path)}
+
+
+def _is_installed(folder: Path, path: str) -> bool:
+    parents = [folder / parent for parent in PurePosixPath(path).parents[:-1]]
+    if any(parent.name in LIBRARIES for parent in parents):
+        return True
+    return any(any(parent.glob(marker)) for parent in parents for marker in INSTALL_MARKERS)
+
+
+def _check_skipped(folder: Path, modules: set[str]) -> list[str]:
+    """Like `_check_imported`, for the imported modules in skipped folders."""
+    needed = _not_ignored(folder, modules) if modules and shutil.which("git") else modules
+    if needed:
+        options = shlex.join(word for path in sorted(needed) for word in ("--include", path))
+        raise ConfigError(
+            f"The app imports {min(needed)}, but hidden folders, Helm charts and tools' folders"
+            f" are left out of the code. Move the module to another folder, or pass {options}."
         )
+    return sorted(modules)
+
+
+def _describe_ignored(paths: list[str], bundle: Bundle) -> Iterator[str]:
+    """Yield a warning for each imported file that git ignores, or for its whole folder."""
+    groups: dict[str, list[str]] = {}
+    for path, group in bundle.group(paths).items():
+        groups.setdefault(group, []).append(path)
+
+    for group, (first, *others) in groups.items():
+        if others:
+            yield (
+                f"The app imports {first} and {len(others)} more in {group}, which git ignores."
+                " If the pods need those files, list their packages in your requirements, or name"
+                " each file with --include."
+            )
+        else:
+            yield (
+                f"The app imports {first}, which git ignores. If the pods need that file, pass"
+                f" --include {first}."
+            )
 
 
 def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:

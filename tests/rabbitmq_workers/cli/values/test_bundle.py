@@ -419,3 +419,63 @@ def test_imported_module_that_git_ignores_gets_a_warning_since_it_may_be_optiona
 
     assert result.returncode == 0
     assert "The app imports local.py, which git ignores" in result.stderr
+
+
+def test_many_imported_modules_that_git_ignores_get_one_warning(folder: Path) -> None:
+    vendored = [f"vendor/module_{number:02}.py" for number in range(31)]
+    write(folder, {".gitignore": "vendor", **dict.fromkeys(vendored, "")})
+
+    (warning,) = collect(folder, imported={folder / path for path in vendored}).warnings
+
+    assert "vendor/module_00.py and 30 more" in warning
+
+
+@pytest.mark.parametrize(("place", "other"), [(".lib", "notes.txt"), ("deploy", "Chart.yaml")])
+def test_own_module_in_a_skipped_folder_fails_the_command_until_it_is_included(
+    folder: Path, place: str, other: str
+) -> None:
+    write(folder / place, dict.fromkeys(["prices.py", "taxes.py", "unused.py", other], ""))
+    assert program.run("values", "shop:app").returncode == 0
+
+    imports = f"import sys\nsys.path.append({place!r})\nimport prices, taxes"
+    write(folder, {"shop/__init__.py": APP + imports})
+    failed = program.run("values", "shop:app")
+    assert failed.returncode == 2
+
+    advice = failed.stderr.partition(" pass ")[2].strip().removesuffix(".").split()
+    printed = yaml.safe_load(program.run("values", "shop:app", *advice).stdout)
+    shipped = printed["workerDefaults"]["code"]["files"]
+    assert shipped.keys() - PACKAGE.keys() == {f"{place}/prices.py", f"{place}/taxes.py"}
+
+
+def test_imported_module_in_a_hidden_folder_that_git_ignores_gets_only_a_warning(
+    folder: Path,
+) -> None:
+    write(folder, {".gitignore": ".local", ".local/settings.py": ""})
+
+    (warning,) = collect(folder, imported={folder / ".local/settings.py"}).warnings
+
+    assert "--include .local/settings.py" in warning
+
+
+@pytest.mark.parametrize(
+    ("module", "sign"),
+    [
+        (".local/lib/python3.12/site-packages/six.py", ".local/bin/tool"),
+        (".venv/src/billing/billing.py", ".venv/pyvenv.cfg"),
+        (".tox/py312/src/billing/billing.py", ".tox/py312/pyvenv.cfg"),
+        ("env/lib/python3.12/csv.py", "env/conda-meta/history"),
+        (".python/lib/python3.12/json/decoder.py", ".python/lib/python3.12/os.py"),
+        (".cache/uv/archive-v0/a1/six.py", ".cache/uv/CACHEDIR.TAG"),
+        (".packages/six.py", ".packages/six-1.17.0.dist-info/METADATA"),
+        (".eggs/six-1.17.0.egg/six.py", ".eggs/six-1.17.0.egg/EGG-INFO/PKG-INFO"),
+    ],
+)
+def test_installed_package_inside_the_project_is_left_out_silently(
+    folder: Path, module: str, sign: str
+) -> None:
+    write(folder, {module: "", sign: ""})
+
+    bundle = collect(folder, imported={folder / module})
+
+    assert (bundle.files, bundle.warnings) == (PACKAGE, [])
