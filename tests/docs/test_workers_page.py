@@ -274,7 +274,7 @@ def test_refused_project_ships_its_library_after_the_export_that_the_error_names
     with pytest.raises(ConfigError) as refusal:
         collect(tmp_path)
     export = str(refusal.value).split("`")[-2]
-    assert export in shell_lines(section(CODE, "Export from uv, Poetry or PDM"))
+    assert export in shell_lines(section(CODE, "Export from uv, Poetry, PDM or Pipenv"))
 
     server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", index, f"{port}"]
     command: Words = [python_with("uv", "poetry-plugin-export"), "-m", *export.split()]
