@@ -588,6 +588,8 @@ workerDefaults:
   # -- How many seconds a handler may run before its message counts as failed. 0 means the default
   # of 1500 seconds (25 minutes), so a longer job needs this value or a `timeout` in its code.
   # Above 1800 seconds, the chart raises the default of the queues' `consumerTimeoutSeconds` to fit.
+  # It doesn't for a queue with `adopt: false`, or if you set a consumer timeout yourself, also in a
+  # policy or in the broker's configuration.
   timeoutSeconds: 0
   # -- The most messages that a batch handler gets in one call. The default, 0, means 50, or half of
   # `prefetch` if that is less.
