@@ -225,7 +225,7 @@ spec:
             team: orders
         - alert: RabbitMQMessagesStuck
           annotations:
-            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }}{{ with $labels.vhost }} (virtual host {{ . }}){{ end }} for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
@@ -235,6 +235,7 @@ spec:
               - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"}
               - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"}
             ) > 0
+            or on (queue) round(sum by (queue) (increase(workers_kept_total{job="workers"}[15m])) / 1.5) > 0
           for: 10m
           labels:
             namespace: default

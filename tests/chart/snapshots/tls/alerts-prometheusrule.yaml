@@ -233,7 +233,7 @@ spec:
             severity: warning
         - alert: RabbitMQMessagesStuck
           annotations:
-            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}) for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }}{{ with $labels.vhost }} (virtual host {{ . }}){{ end }} for {{ or $labels.route "their next queue" }}. The next queue is missing, full or down.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
@@ -243,6 +243,7 @@ spec:
               - rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker"}
               - rabbitmq_detailed_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-broker"}
             ) > 0
+            or on (queue) round(sum by (queue) (increase(workers_kept_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) / 1.5) > 0
           for: 10m
           labels:
             namespace: default
