@@ -20,7 +20,8 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session, SessionListener
-from rabbitmq_workers.app import App, check_app
+from rabbitmq_workers.app import App
+from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.delivery import Outcome

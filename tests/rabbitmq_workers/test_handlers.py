@@ -10,7 +10,7 @@ from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
 import pytest
 
 from rabbitmq_workers import Message, handlers
-from rabbitmq_workers.app import load_app
+from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
 from sample_workers import consumer

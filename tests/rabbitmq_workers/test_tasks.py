@@ -34,7 +34,7 @@ from rabbitmq_workers import (
     UnroutableError,
     publish,
 )
-from rabbitmq_workers.app import check_app
+from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.testing import MemoryBroker
 
 

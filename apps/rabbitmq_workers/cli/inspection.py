@@ -6,7 +6,8 @@ import sys
 from collections.abc import Iterable
 from contextlib import redirect_stdout
 
-from rabbitmq_workers.app import App, check_app
+from rabbitmq_workers.app import App
+from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.testing.capture import Capture

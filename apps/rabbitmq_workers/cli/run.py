@@ -7,7 +7,8 @@ import logging
 from typing import Any
 
 from rabbitmq_workers import handlers
-from rabbitmq_workers.app import App, ConsumerSpec, load_app, select_consumers
+from rabbitmq_workers.app import App, ConsumerSpec
+from rabbitmq_workers.app_loading import load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.consume.process import ConsumerProcess
 from rabbitmq_workers.errors import ConfigError, LifespanError

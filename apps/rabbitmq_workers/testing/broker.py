@@ -13,7 +13,8 @@ from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.app import App, check_app, wrap_functions
+from rabbitmq_workers.app import App
+from rabbitmq_workers.app_loading import check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds

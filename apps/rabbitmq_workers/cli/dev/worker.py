@@ -16,7 +16,8 @@ from pika.exceptions import ChannelClosedByBroker
 from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import LinkError, open_link
-from rabbitmq_workers.app import ConsumerSpec, load_app, select_consumers
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.app_loading import load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
 from rabbitmq_workers.cli.process import run_and_exit

@@ -23,7 +23,8 @@ from prometheus_client import REGISTRY
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.loop import hide_from_forks
-from rabbitmq_workers.app import ConsumerSpec, load_app
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
 from rabbitmq_workers.consume.reports import Cause
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
