@@ -12,7 +12,8 @@ from pika.channel import Channel
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.app import DEAD_SUFFIX, ConsumerSpec
+from rabbitmq_workers.app import DEAD_SUFFIX
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.telemetry import logs
 
 DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"

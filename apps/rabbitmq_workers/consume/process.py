@@ -12,7 +12,7 @@ from time import monotonic
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
-from rabbitmq_workers.app import App, ConsumerSpec
+from rabbitmq_workers.app import App
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.consumer import Consumer
@@ -22,6 +22,7 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit

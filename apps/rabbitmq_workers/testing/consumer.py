@@ -10,13 +10,13 @@ from typing import NamedTuple
 from pika import spec
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt, copy_for_attempt
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry, UnknownTypeError
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import ConsumerSettings

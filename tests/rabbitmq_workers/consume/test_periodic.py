@@ -111,8 +111,8 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
     shop: AppHarness,
 ) -> None:
     source = """
-    import rabbitmq_workers.app
-    rabbitmq_workers.app.DEFAULT_TIMEOUT = 0.5
+    import rabbitmq_workers.consumer_spec
+    rabbitmq_workers.consumer_spec.DEFAULT_TIMEOUT = 0.5
     app = App()
 
     @app.periodic("@daily", queue=FIRST, retries=0)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.asyncio import AsyncRunner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import ProcessRunner
 from rabbitmq_workers.consume.runners.threads import ThreadRunner
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.settings import ConsumerSettings
 
 

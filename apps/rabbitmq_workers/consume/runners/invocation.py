@@ -12,12 +12,12 @@ from contextlib import (
 )
 from typing import Any, NamedTuple
 
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finish_in_time
 from rabbitmq_workers.consume.runners.timeouts import current_watch
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message

@@ -23,7 +23,6 @@ from prometheus_client import REGISTRY
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.loop import hide_from_forks
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
 from rabbitmq_workers.consume.reports import Cause
@@ -33,6 +32,7 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.side_channel import Inspector, Responder
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message

@@ -7,12 +7,12 @@ from functools import partial
 from threading import Thread
 from time import monotonic
 
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.timeouts import Deadline
+from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import ConsumerSettings
 
