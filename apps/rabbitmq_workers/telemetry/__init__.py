@@ -1,1 +1,1 @@
-"""Logs, metrics and traces."""
+"""Logs, metrics, traces and reports to Sentry."""

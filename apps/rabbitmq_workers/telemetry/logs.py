@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import sys
-from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from contextlib import nullcontext
 from contextvars import ContextVar
 from datetime import UTC, datetime
 from io import TextIOWrapper
@@ -19,6 +18,7 @@ from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapProp
 
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.message import Message, text_headers
+from rabbitmq_workers.telemetry import sentry
 from rabbitmq_workers.telemetry.masking import mask_secrets
 
 NAME = "rabbitmq_workers"
@@ -59,7 +59,7 @@ def event(
     logger = logging.getLogger(NAME)
     is_enabled = level >= _handler.level if _handler else logger.isEnabledFor(level)
 
-    with _reporting_to_sentry(name, error, fields) if level >= logging.ERROR else nullcontext():
+    with sentry.reporting(name, error, fields) if level >= logging.ERROR else nullcontext():
         if is_enabled:
             record = _make_record(logger, name, level, error, fields)
             if error is not None:  # Formatters prefer this text to exc_info.
@@ -265,45 +265,3 @@ def audit(name: str, **fields: Any) -> None:
     output = _output or sys.stdout
     output.write(json.dumps({"event": name, **fields}) + "\n")
     output.flush()
-
-
-@contextmanager
-def own_sentry_scope() -> Iterator[None]:
-    """Keep the user, tags and breadcrumbs that a block gives to Sentry within that block.
-
-    A copy of the context is not enough: Sentry changes its scope in place.
-    """
-    with ExitStack() as stack:
-        with suppress(Exception):  # Monitoring must not stop the worker.
-            scope = stack.enter_context(sys.modules["sentry_sdk"].isolation_scope())
-            scope.clear_breadcrumbs()  # The worker's own lines are about other messages.
-        yield
-
-
-@contextmanager
-def _reporting_to_sentry(
-    name: str, error: BaseException | None, fields: Mapping[str, Any]
-) -> Iterator[None]:
-    """Send one event for the error that the block logs, if the app has set Sentry up.
-
-    By default sentry-sdk 2 turns a log record into an event, and version 3 doesn't. So we send the
-    event ourselves, and drop any that the SDK makes from the record.
-    """
-    sentry_sdk = sys.modules.get("sentry_sdk")
-    if sentry_sdk is None:
-        yield
-        return
-
-    with ExitStack() as stack:
-        with suppress(Exception):  # Monitoring must not stop the worker.
-            scope = stack.enter_context(sentry_sdk.new_scope())
-            scope.set_context("rabbitmq_workers", dict(fields))
-            for tag in fields.keys() & {"queue", "handler"}:
-                scope.set_tag(tag, fields[tag])
-
-            if error is None:
-                sentry_sdk.capture_message(name, level="error")
-            else:
-                sentry_sdk.capture_exception(error)
-            scope.add_event_processor(lambda _event, _hint: None)
-        yield

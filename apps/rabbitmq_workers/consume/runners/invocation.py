@@ -25,7 +25,7 @@ from rabbitmq_workers.options import DEFAULT_TIMEOUT
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
-from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry import logs, sentry
 from rabbitmq_workers.telemetry.tracing import Spans
 
 NO_OP = nullcontext()
@@ -178,7 +178,7 @@ class Invocation:
         else:
             logs.call_fields.set({"queue": self._queue})
 
-        return logs.own_sentry_scope() if "sentry_sdk" in sys.modules else NO_OP
+        return sentry.own_scope() if "sentry_sdk" in sys.modules else NO_OP
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
         """Decode the bodies. An invalid body fails only its own message, not the whole batch."""
