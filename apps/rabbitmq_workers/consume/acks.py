@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable
 from itertools import takewhile
 from time import monotonic
 
 from rabbitmq_workers.amqp.session import LINGER, Session
 from rabbitmq_workers.consume.delivery import Delivery
-from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry import audit
 
 
 class OpenTags:
@@ -112,8 +110,8 @@ class Acks:
 
     def audit_dead_letter(self, message: Message) -> None:
         """Log that a message is about to be dead-lettered, with MQ_AUDIT."""
-        if self._audits and (ids := compress_ids([message])):
-            logs.audit("dead_lettered", ranges=ids)
+        if self._audits and (ids := audit.compress_ids([message])):
+            audit.write("dead_lettered", ranges=ids)
 
     def ack(self, delivery: Delivery) -> None:
         """Acknowledge a message with the next `flush`."""
@@ -140,7 +138,7 @@ class Acks:
             return
 
         if self._unaudited:
-            audit_handled(self._unaudited)
+            audit.write_handled(self._unaudited)
             self._unaudited.clear()
 
         if self._tags.handled:
@@ -155,33 +153,3 @@ class Acks:
         self._tags.remove(delivery.tag)
         self.held_bytes -= len(delivery.body)
         self.answered_at = monotonic()
-
-
-def audit_handled(messages: list[Message]) -> None:
-    """Log which messages were handled. `marked` are those that may be duplicates."""
-    marked = compress_ids(message for message in messages if message.repeated)
-    redelivered = sum(message.redelivered for message in messages)
-    logs.audit("handled", ranges=compress_ids(messages), marked=marked, redelivered=redelivered)
-
-
-def compress_ids(messages: Iterable[Message]) -> dict[str, list[list[int]]]:
-    """Compress ids of the form `<instance>-<sequence>` into `[first, last]` runs by instance.
-
-    Other ids are left out. A duplicate id appears in two runs.
-    """
-    sequences: defaultdict[str, list[int]] = defaultdict(list)
-    for message in messages:
-        instance, _, sequence = str(message.headers.get(AUDIT_ID) or message.id).rpartition("-")
-        if instance and sequence.isdecimal():
-            sequences[instance].append(int(sequence))
-    return {instance: _find_runs(numbers) for instance, numbers in sequences.items()}
-
-
-def _find_runs(numbers: Iterable[int]) -> list[list[int]]:
-    runs: list[list[int]] = []
-    for number in sorted(numbers):
-        if runs and number == runs[-1][1] + 1:
-            runs[-1][1] = number
-        else:
-            runs.append([number, number])
-    return runs

@@ -21,7 +21,7 @@ from rabbitmq_workers.produce.rate import RateLimiter
 from rabbitmq_workers.publishing import Publisher, Route
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
-from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry import audit, logs
 from rabbitmq_workers.telemetry.metrics import Status
 
 
@@ -92,7 +92,7 @@ class SourceReader:
         """With MQ_AUDIT, log the sequence number up to which all messages are confirmed."""
         if self._settings.audit and self._confirmed > self._audited:
             self._audited = self._confirmed
-            logs.audit("confirmed", instance=self._publisher.instance, through=self._audited)
+            audit.write("confirmed", instance=self._publisher.instance, through=self._audited)
 
     @property
     def _wanted(self) -> float:

@@ -1,1 +1,1 @@
-"""Logs, metrics, traces and reports to Sentry."""
+"""Logs, audit lines, metrics, traces and reports to Sentry."""

@@ -187,6 +187,11 @@ def set_up(level: str, log_format: str, stream: TextIO | None = None) -> None:
     logging.getLogger("pika").setLevel("INFO" if level == "debug" else "CRITICAL")
 
 
+def current_output() -> TextIO:
+    """Return the stream that the log is written to."""
+    return _output or sys.stdout
+
+
 def _is_event(record: logging.LogRecord) -> bool:
     return record.name == NAME and hasattr(record, "event")
 
@@ -257,11 +262,3 @@ def printable(text: str) -> str:
     if text.isprintable():
         return text
     return "".join(char if char.isprintable() else repr(char)[1:-1] for char in text)
-
-
-def audit(name: str, **fields: Any) -> None:
-    """Write a line for MQ_AUDIT, as JSON in every log format."""
-    # Bypass logging, which swallows write errors. If this fails, the ack must not be sent.
-    output = _output or sys.stdout
-    output.write(json.dumps({"event": name, **fields}) + "\n")
-    output.flush()

@@ -12,8 +12,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from rabbitmq_workers.consume.acks import OpenTags, audit_handled, compress_ids
+from rabbitmq_workers.consume.acks import OpenTags
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.telemetry.audit import compress_ids, write_handled
 from tests.rabbitmq_workers.consume.conftest import AppHarness
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
@@ -102,7 +103,7 @@ def test_audit_line_marks_possible_duplicates(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     republished = Message(b"", "a-2", headers={"x-republished": True})
-    audit_handled([message("a-1"), message("b-7", redelivered=True), message(None), republished])
+    write_handled([message("a-1"), message("b-7", redelivered=True), message(None), republished])
     lines = capsys.readouterr().out.splitlines()
     assert [json.loads(line) for line in lines] == [
         {

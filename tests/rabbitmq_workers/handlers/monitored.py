@@ -5,7 +5,7 @@ import logging.config
 import sentry_sdk
 from scripted import handle, handle_async  # noqa: F401
 
-from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry import audit
 
 
 class PrintingTransport(sentry_sdk.Transport):
@@ -17,12 +17,12 @@ class PrintingTransport(sentry_sdk.Transport):
             return
 
         if "exception" not in event:
-            logs.audit("sentry", message=event.get("message"), sdk=sentry_sdk.VERSION)
+            audit.write("sentry", message=event.get("message"), sdk=sentry_sdk.VERSION)
             return
 
         error = event["exception"]["values"][-1]
         frames = error["stacktrace"]["frames"]
-        logs.audit(
+        audit.write(
             "sentry",
             type=error["type"],
             functions=[frame["function"] for frame in frames],

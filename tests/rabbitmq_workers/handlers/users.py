@@ -5,7 +5,7 @@ import logging
 import sentry_sdk
 from opentelemetry import baggage, context
 
-from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry import audit
 
 
 class PrintingTransport(sentry_sdk.Transport):
@@ -14,7 +14,7 @@ class PrintingTransport(sentry_sdk.Transport):
     def capture_envelope(self, envelope):
         if event := envelope.get_event():
             breadcrumbs = [each["message"] for each in event["breadcrumbs"]["values"]]
-            logs.audit("sentry", user=event.get("user"), tags=event["tags"], crumbs=breadcrumbs)
+            audit.write("sentry", user=event.get("user"), tags=event["tags"], crumbs=breadcrumbs)
 
 
 sentry_sdk.init(
