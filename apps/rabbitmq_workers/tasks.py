@@ -27,7 +27,8 @@ from pydantic_core import from_json
 from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.amqp.encoding import JSON, check_no_form, encode_json
+from rabbitmq_workers.amqp.encoding import JSON
+from rabbitmq_workers.amqp.json_body import check_no_form, encode_json
 from rabbitmq_workers.differences import find_difference
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
 from rabbitmq_workers.handlers import (
