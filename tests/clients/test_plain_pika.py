@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 import sys
+from collections.abc import Iterator
+from contextlib import closing
 from subprocess import Popen
 
 import pytest
@@ -11,6 +13,7 @@ import yaml
 
 from devcluster import REPOSITORY
 from tests.clients.workers import TIMEOUT_SECONDS, Workers
+from tests.support.fault_proxy import FaultProxy
 from tests.support.guide import read_files
 from tests.support.waiting import wait_until
 
@@ -18,6 +21,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "rabbitmq-4.3")]
 
 EXAMPLE = REPOSITORY / "apps/examples/plain-pika"
 NO_RETRY_DELAY = {"arguments": {"x-delayed-retry-type": "disabled"}}
+WORK = "(confirmed|handled) order"
 # The consumer, with work that is interrupted by a signal.
 INTERRUPTED_CONSUMER = """\
 import signal, sys
@@ -33,12 +37,27 @@ consumer.main()
 """
 
 
+@pytest.fixture
+def proxy(workers: Workers) -> Iterator[FaultProxy]:
+    """Provide a proxy in front of an installed broker."""
+    workers.install()
+    with closing(FaultProxy(workers.deployment.broker.amqp_port)) as proxy:
+        yield proxy
+
+
 def command(role: str) -> list[str]:
     return [sys.executable, "-u", str(EXAMPLE / f"{role}.py")]
 
 
 def start(workers: Workers, role: str) -> Popen[bytes]:
     return workers.start(role, command(role))
+
+
+def start_behind(
+    proxy: FaultProxy, workers: Workers, program: list[str], query: str = ""
+) -> Popen[bytes]:
+    url = f"amqp://app:{workers.deployment.broker.password('app')}@127.0.0.1:{proxy.port}{query}"
+    return workers.start_with({"MQ_URL": url, "MQ_QUEUE": "hello"}, program)
 
 
 def stop(program: Popen[bytes]) -> int:
@@ -84,7 +103,7 @@ def test_producer_without_a_queue_confirms_nothing_until_it_is_back(workers: Wor
     workers.deployment.send("DELETE", "queues", "/", "hello")
 
     start(workers, "producer")
-    workers.wait_for_output("UnroutableError")
+    workers.wait_for_output("NO_ROUTE")
     assert not orders(workers, "confirmed")
 
     workers.reconcile()
@@ -139,16 +158,20 @@ def test_consumer_survives_json_that_nests_too_deeply(workers: Workers) -> None:
     assert workers.output.count("invalid JSON") == 1
 
 
-def start_with_function(workers: Workers, role: str, name: str, expression: str) -> Popen[bytes]:
-    """Start a program after replacing one of its functions, as a reader would."""
+def with_function(role: str, name: str, expression: str) -> list[str]:
+    """Return the command of a program with one of its functions replaced, as a reader would."""
     source = f"""
-import json, sys
+import json, os, sys, time
 sys.path.insert(0, sys.argv[1])
 import {role}
 {role}.{name} = {expression}
 {role}.main()
 """
-    return workers.start(role, [sys.executable, "-u", "-c", source, str(EXAMPLE)])
+    return [sys.executable, "-u", "-c", source, str(EXAMPLE)]
+
+
+def start_with_function(workers: Workers, role: str, name: str, expression: str) -> Popen[bytes]:
+    return workers.start(role, with_function(role, name, expression))
 
 
 def test_consumer_retries_work_that_meets_invalid_json_of_its_own(workers: Workers) -> None:
@@ -207,3 +230,118 @@ def test_program_with_a_wrong_password_exits_and_hides_it(workers: Workers, role
 
     assert "ACCESS_REFUSED" in workers.output
     assert "hunter2" not in workers.output
+
+
+@pytest.mark.parametrize("role", ["producer", "consumer"])
+def test_program_survives_a_cut_during_its_login(
+    workers: Workers, proxy: FaultProxy, role: str
+) -> None:
+    publish(workers, b'{"id": 1}')
+    proxy.to_broker.cut_after = 20  # After the protocol's header, and before the password.
+
+    program = start_behind(proxy, workers, command(role))
+    workers.wait_for_output("ProbableAuthenticationError")
+    proxy.to_broker.cut_after = None
+
+    wait_until(lambda: re.search(WORK, workers.output) or program.poll() is not None)
+    assert stop(program) == 0
+
+
+@pytest.mark.parametrize("role", ["producer", "consumer"])
+def test_program_starts_and_stops_without_a_warning(workers: Workers, role: str) -> None:
+    workers.install()
+    publish(workers, b'{"id": 1}')
+
+    program = start(workers, role)
+    wait_until(lambda: re.search(WORK, workers.output))
+
+    assert stop(program) == 0
+    assert all(re.match(WORK, line) for line in workers.output.splitlines())
+
+
+def test_consumer_keeps_its_connection_during_slow_work(
+    workers: Workers, proxy: FaultProxy
+) -> None:
+    publish(workers, b'{"id": 1}', b'{"id": 2}')
+    handle = "lambda order: (time.sleep(8 if order['id'] == 1 else 0), print('done', order['id']))"
+
+    start_behind(proxy, workers, with_function("consumer", "handle", handle), "?heartbeat=2")
+
+    wait_until(lambda: "done 2" in workers.output or "reconnecting" in workers.output, 60)
+    assert workers.output == "done 1\ndone 2\n"
+
+
+def test_consumer_that_loses_its_connection_skips_the_prefetched_orders(
+    workers: Workers, proxy: FaultProxy
+) -> None:
+    publish(workers, b'{"id": 1}', b'{"id": 2}')
+    handle = "lambda order: (print('began', order['id']), time.sleep(3))"
+    start_behind(proxy, workers, with_function("consumer", "handle", handle))
+    workers.wait_for_output("began 1")
+
+    proxy.down()
+
+    workers.wait_for_output("reconnecting")
+    assert "began 2" not in workers.output
+
+
+def test_producer_sends_an_order_again_whose_confirm_was_lost(
+    workers: Workers, proxy: FaultProxy
+) -> None:
+    source = "lambda ids=iter(range(7, 99)): {'id': next(ids)} if os.path.exists('go') else print()"
+    proxy.to_broker.record = sent = bytearray()
+    start_behind(proxy, workers, with_function("producer", "next_order", source))
+    wait_until(lambda: workers.output)  # The source prints a line when it has no order.
+
+    with proxy.black_hole(proxy.from_broker):
+        (workers.folder / "go").touch()
+        wait_until(lambda: b'{"id": 7}' in sent)
+        proxy.cut()
+
+    workers.wait_for_output("confirmed order 7")
+    assert sent.count(b'{"id": 7}') == 2
+
+
+def test_consumer_crashes_when_its_queue_is_deleted(workers: Workers) -> None:
+    workers.install()
+    publish(workers, b'{"id": 1}')
+    consumer = start(workers, "consumer")
+    workers.wait_for_output("handled")
+
+    workers.deployment.send("DELETE", "queues", "/", "hello")
+
+    assert consumer.wait(TIMEOUT_SECONDS) == 1
+    assert "NOT_FOUND" in workers.output
+
+
+@pytest.mark.parametrize("role", ["producer", "consumer"])
+def test_program_without_access_to_the_queue_crashes(workers: Workers, role: str) -> None:
+    workers.install()
+    nothing = {"configure": "^$", "write": "^$", "read": "^$"}
+    workers.deployment.send("PUT", "permissions", "/", "app", **nothing)
+
+    assert start(workers, role).wait(TIMEOUT_SECONDS) == 1
+
+    assert "ACCESS_REFUSED" in workers.output
+
+
+@pytest.mark.parametrize("role", ["producer", "consumer"])
+def test_program_tries_again_if_the_virtual_host_is_refused(
+    workers: Workers, proxy: FaultProxy, role: str
+) -> None:
+    start_behind(proxy, workers, command(role), "/missing")
+
+    workers.wait_for_output("reconnecting", "NOT_ALLOWED", times=2)
+
+
+def test_producer_repeats_an_order_that_a_full_queue_refuses(workers: Workers) -> None:
+    limit = {"x-max-length": 1, "x-overflow": "reject-publish"}
+    workers.install(queues={"hello": {"type": "classic", "arguments": limit}})
+    publish(workers, b"first")
+
+    start_with_function(workers, "producer", "next_order", "lambda: {'id': 7}")
+    workers.wait_for_output("Basic.Nack")
+    assert "confirmed" not in workers.output
+
+    workers.take("hello")
+    workers.wait_for_output("confirmed order 7")
