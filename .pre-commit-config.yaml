@@ -3,6 +3,12 @@
 repos:
   - repo: local
     hooks:
+      - id: shellcheck
+        name: ShellCheck
+        entry: make lint-shell
+        language: system
+        types: [shell]
+        pass_filenames: false
       - id: ruff-check
         name: ruff check
         entry: .venv/bin/ruff check --fix

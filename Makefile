@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up load status logs down broker test test-python test-slow test-all test-code test-cluster programs lint format docs vendor site
+.PHONY: help up load status logs down broker test test-python test-slow test-all test-code test-cluster programs lint lint-shell format docs vendor site
 .PHONY: coverage drills chaos soak-workers bench
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
@@ -144,13 +144,21 @@ test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
 	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster$(BY_MARKERS)
 
-lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the chart
+lint: .venv/ready lint-shell ## run ShellCheck, ruff, codespell, import-linter and mypy, and check the chart
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
 	PYTHONPATH=chart/charts/runtime $(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
+
+# These options aren't directives in the scripts, because any change to a broker's script restarts
+# users' brokers. join.sh is checked as a part of start.sh, which sources it. It passes a command
+# with a $ to `bash -c` on purpose (SC2016). RabbitMQ sources environment.sh with sh, not bash.
+SCRIPTS = $(shell find chart tools -name '*.sh' ! -name join.sh ! -name environment.sh) .ci/run
+lint-shell: .venv/ready
+	$(BIN)/shellcheck --check-sourced --source-path=SCRIPTDIR --external-sources --exclude=SC2016 $(SCRIPTS)
+	$(BIN)/shellcheck --shell=sh chart/charts/runtime/broker/environment.sh
 
 format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 from importlib.util import find_spec
 from pathlib import Path
 from subprocess import CompletedProcess
@@ -35,6 +36,30 @@ def test_make_help_starts_with_the_everyday_targets() -> None:
     assert {"up", "test", "lint", "format", "docs"} <= set(targets)
     assert len(targets) <= 12
     assert "make bench" in rest
+
+
+@pytest.mark.parametrize(
+    ("script", "mistake", "finding"),
+    [
+        ("broker/join.sh", "rm -rf $1", "SC2086"),
+        ("broker/environment.sh", "[[ -f file ]]", "SC3010"),
+        ("broker/new.sh", "#!/bin/bash\nrm -rf $1", "SC2086"),
+    ],
+)
+def test_make_lint_finds_a_mistake_in_a_script_of_the_chart(
+    tmp_path: Path, script: str, mistake: str, finding: str
+) -> None:
+    for name in ("Makefile", ".ci", "tools"):
+        (tmp_path / name).symlink_to(REPOSITORY / name)
+    runtime = tmp_path / "chart/charts/runtime"
+    shutil.copytree(REPOSITORY / "chart/charts/runtime/broker", runtime / "broker")
+    with (runtime / script).open("a") as file:
+        print(mistake, file=file)
+
+    done = commands.make("lint", folder=tmp_path)
+
+    assert done.returncode == 2
+    assert re.search(rf"{Path(script).name} line \d+:\n.*\n.*{finding}", done.stdout)
 
 
 def test_make_up_passes_args_to_devcluster() -> None:
