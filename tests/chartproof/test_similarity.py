@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from chartproof.errors import is_typo, nearest
 from chartproof.similarity import LineMatcher
-from chartproof.text_diff import NEW, OLD, difference, edits
+from chartproof.text_diff import CONTEXT, NEW, OLD, difference, edits
 
 NAMES = [f"shop-{part}-{number}" for part in ("web", "cache", "worker") for number in range(100)]
 LINES = st.lists(st.sampled_from(["", "{", "}", "a", "a: 1", "a: 2"]), max_size=30)
@@ -43,6 +43,24 @@ def test_lines_that_are_inserted_into_a_long_text_are_one_edit() -> None:
     ((_, lines),) = edits(panels(0), new)
 
     assert [line.mark for line in lines if line.mark in (OLD, NEW)] == [NEW] * 5
+
+
+def test_lines_between_a_removed_and_an_added_block_are_not_shown_as_changed() -> None:
+    removed, added = ([f"{word}: {it}" for it in range(300)] for word in ("removed", "added"))
+    kept = [f"kept: {it}" for it in range(200)]
+
+    lines = difference("\n".join(removed + kept), "\n".join(kept + added))
+
+    assert [line.text for line in lines if line.mark != CONTEXT] == removed + added
+
+
+def test_diff_of_a_huge_text_shows_only_the_changed_lines() -> None:
+    old, new = panels(0) * 30, panels(1000) * 30
+
+    changed = [line.text for line in difference(old, new) if line.mark != CONTEXT]
+
+    assert len(changed) == 2 * old.count("id:")
+    assert all(text.startswith("id:") for text in changed)
 
 
 @pytest.mark.parametrize("name", ["shop-wbe-17", "shop-cache", "shop-worker-100", "web-7", "other"])

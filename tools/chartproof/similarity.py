@@ -8,6 +8,8 @@ from collections.abc import Iterable, Sequence
 from difflib import Match, SequenceMatcher
 
 _MAX_LINES_FOR_DIFFLIB = 400
+_MAX_LINES_FOR_INDEL = 20_000
+"""`Indel` needs a bit for each pair of lines: 50 MB at this length, and 800 MB for 80,000 lines."""
 _SHORTLIST_LENGTH = 10
 
 
@@ -19,13 +21,15 @@ class LineMatcher(SequenceMatcher[str]):
         self._texts = old, new
 
     def get_matching_blocks(self) -> list[Match]:
-        if max(map(len, self._texts)) <= _MAX_LINES_FOR_DIFFLIB:
+        length = max(map(len, self._texts))
+        if length <= _MAX_LINES_FOR_DIFFLIB:
             return super().get_matching_blocks()
 
-        # RapidFuzz's `Indel` is closer to a diff, but needs 800 MB for 80,000 lines.
-        from rapidfuzz.distance import Levenshtein
+        from rapidfuzz.distance import Indel, Levenshtein
 
-        return [Match(*block) for block in Levenshtein.editops(*self._texts).as_matching_blocks()]
+        # `Levenshtein` needs little memory, but may replace lines that `Indel` finds unchanged.
+        editops = Indel.editops if length <= _MAX_LINES_FOR_INDEL else Levenshtein.editops
+        return [Match(*block) for block in editops(*self._texts).as_matching_blocks()]
 
 
 def shortlist(name: str, known: Iterable[str]) -> list[str]:
