@@ -6,6 +6,7 @@ import asyncio
 from functools import partial
 from unittest.mock import Mock
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from pika.channel import Channel
@@ -74,6 +75,19 @@ def test_each_task_waits_for_its_own_answer_or_timeout() -> None:
 
     asyncio.run(asyncio.wait_for(scenario(), 60))
     assert ended[2:] == ["forever", "hour"]
+
+
+def test_timeout_of_zero_does_not_fail_the_next_task_on_uvloop(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    # For a deadline that has passed, uvloop returns a handle without this method.
+    monkeypatch.delattr(asyncio.TimerHandle, "when")
+
+    async def scenario() -> None:
+        tasks = waiting_tasks(asyncio.get_running_loop())
+        await asyncio.gather(tasks.add(Confirm(), 0), tasks.add(Confirm(), 0.01))
+
+    asyncio.run(scenario())
 
 
 @given(

@@ -80,7 +80,8 @@ class WaitingTasks:
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
         self._loop = loop
         self._deadlines: dict[asyncio.Future[None], float] = {}
-        self._timer: asyncio.TimerHandle | None = None
+        self._timer: asyncio.Handle | None = None
+        self._timer_due_at = inf
         self._answered: deque[asyncio.Future[None]] = deque()
         self._is_woken = False
 
@@ -111,16 +112,17 @@ class WaitingTasks:
             _resume(self._answered.popleft())
 
     def _set_timer(self, deadline: float) -> None:
+        if self._timer_due_at <= deadline:
+            return
         if self._timer:
-            if self._timer.when() <= deadline:
-                return
             self._timer.cancel()
 
+        self._timer_due_at = deadline
         # An empty context, or the timer would keep the variables of one task alive.
         self._timer = self._loop.call_at(deadline, self._resume_overdue, context=Context())
 
     def _resume_overdue(self) -> None:
-        self._timer = None
+        self._timer_due_at = inf
         now, earliest = self._loop.time(), inf
         for future, deadline in self._deadlines.items():
             if deadline <= now:
@@ -128,8 +130,7 @@ class WaitingTasks:
             else:
                 earliest = min(earliest, deadline)
 
-        if earliest < inf:
-            self._set_timer(max(earliest, now + TIMER_RESOLUTION))
+        self._set_timer(max(earliest, now + TIMER_RESOLUTION))
 
 
 @lru_cache(maxsize=16)
