@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import tracemalloc
 from collections.abc import Iterator
+from contextlib import closing
 from typing import Any
 
 import pytest
 
-from rabbitmq_workers import BadMessageError, Publisher, Publishing, RefusedError
+from rabbitmq_workers import BadMessageError, Publisher, Publishing, RefusedError, UnconfirmedError
 from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED
-from rabbitmq_workers.amqp.publisher import MAX_UNCONFIRMED_BYTES
+from rabbitmq_workers.headers import REPUBLISHED
+from rabbitmq_workers.publishing import MAX_UNCONFIRMED_BYTES
+from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
@@ -70,8 +73,46 @@ def test_body_larger_than_the_window_is_sent(harness: WorkerHarness, publisher: 
     assert [body for _, body in harness.fetch(harness.queue)] == bodies
 
 
+@pytest.mark.parametrize(("count", "size"), [(3 * MAX_UNCONFIRMED, 8000), (12, MB)])
+def test_list_arrives_in_order_although_its_connection_is_cut(
+    harness: WorkerHarness, count: int, size: int
+) -> None:
+    bodies = [(b"%d" % number).ljust(size) for number in range(count)]
+
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy, Publisher(proxy.url) as publisher:
+        proxy.to_broker.cut_after = 10 * MB
+        publisher.publish_many(bodies, harness.queue)
+
+    arrived = harness.fetch(harness.queue)
+    by_id = {properties.message_id: body for properties, body in arrived}
+    assert [*by_id.values()] == bodies
+    assert any(REPUBLISHED in (properties.headers or {}) for properties, _ in arrived)
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize(("count", "size"), [(60, MB), (30_000, 10)])
+def test_large_bodies_for_a_stalled_queue_do_not_hold_up_another_queue(
+    harness: WorkerHarness, publisher: Publisher
+) -> None:
+    stalled = f"{harness.queue}-stalled"
+    with harness.broker.channel() as channel:
+        channel.queue_declare(stalled, durable=True, arguments={"x-queue-type": "classic"})
+    name = f'rabbit_misc:r(<<"/">>, queue, <<"{stalled}">>)'
+    process = f"amqqueue:get_pid(element(2, rabbit_amqqueue:lookup({name})))"
+
+    harness.broker.ctl("eval", f"sys:suspend({process}).")
+    try:
+        with pytest.raises(UnconfirmedError):
+            publisher.publish_many([bytes(MAX_UNCONFIRMED_BYTES)] * 2, stalled, timeout=1)
+        publisher.publish(b"next", harness.queue)
+    finally:
+        harness.broker.ctl("eval", f"sys:resume({process}).")
+        harness.broker.delete(stalled)
+
+    assert [body for _, body in harness.fetch(harness.queue)] == [b"next"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("count", "size"), [(60, MB), (10, 6 * MB), (30_000, 10)])
 def test_list_needs_little_memory_beyond_its_bodies(
     publisher: Publisher, count: int, size: int
 ) -> None:

@@ -23,8 +23,6 @@ from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 Item = TypeVar("Item")
 
-MAX_UNCONFIRMED_BYTES = 4 * 1024 * 1024
-"""Sending pauses once the unconfirmed bodies reach this size, because pika buffers their copies."""
 DECLARE = (
     "Check the {0}'s name. To create the {0}s that your app's handlers use, or that it names in"
     " app.declare_{0}(), deploy the app or run `workers dev`."
@@ -96,7 +94,6 @@ class ConfirmingPublisher:
         self._max_unconfirmed = max_unconfirmed
         self._metrics = metrics
         self._channel: Channel | None = None
-        self._unconfirmed_bytes = 0
         self._resend_singly = 0
         """How many messages to resend singly, to find the one that the broker refuses."""
 
@@ -117,7 +114,7 @@ class ConfirmingPublisher:
     def detach(self) -> None:
         """Forget a channel that is gone, and queue its unconfirmed messages again."""
         self._channel = None
-        self.resend(self._take_unconfirmed())
+        self.resend(self.unconfirmed.take_all())
 
     def resend(self, publications: Iterable[Publication]) -> None:
         """Queue messages to go first, with the same ids and marked as possible duplicates."""
@@ -127,7 +124,7 @@ class ConfirmingPublisher:
             self.waiting.appendleft(publication)
 
     def flush(self) -> None:
-        """Send waiting messages, up to the limits of unconfirmed messages and bytes."""
+        """Send waiting messages, up to the limit of unconfirmed messages."""
         channel = self._channel
         if channel is None or not channel.is_open:
             return
@@ -146,7 +143,6 @@ class ConfirmingPublisher:
             publication.sent_at = now
             self.unconfirmed.add(publication)
             body, properties = publication.message
-            self._unconfirmed_bytes += len(body)
             channel.basic_publish(
                 publication.exchange,
                 publication.routing_key,
@@ -161,18 +157,10 @@ class ConfirmingPublisher:
 
     @property
     def _has_room(self) -> bool:
-        most = 1 if self._resend_singly else self._max_unconfirmed
-        return len(self.unconfirmed) < most and self._unconfirmed_bytes < MAX_UNCONFIRMED_BYTES
-
-    def _take_unconfirmed(self) -> list[Publication]:
-        self._unconfirmed_bytes = 0
-        return self.unconfirmed.take_all()
+        return len(self.unconfirmed) < (1 if self._resend_singly else self._max_unconfirmed)
 
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
-        for publication in answered:
-            self._unconfirmed_bytes -= len(publication.message.body)
-
         if isinstance(frame.method, Basic.Nack):
             reason = (
                 "The broker refused the message, because its queue is full or has lost its quorum."
@@ -203,7 +191,7 @@ class ConfirmingPublisher:
         if not isinstance(error, ChannelClosedByBroker):
             return
 
-        sent = self._take_unconfirmed()
+        sent = self.unconfirmed.take_all()
         for publication in sent:
             publication.error = None
             if len(sent) == 1 or _matches_error(publication, error.reply_text):
