@@ -182,14 +182,15 @@ def _rules(options: LintOptions, slow: Sequence[str]) -> list[Rule]:
 def _render_case(chart: Chart, case: Case) -> _Outcome:
     try:
         release = render(chart, case.values, case.options)
-        release.parse()
+        # Some rules render the chart again, which is faster with fake keys and certificates.
+        release = replace(release, chart=with_fake_keys(chart))
+        release.parse()  # Parse before two threads share it, so that both get the same objects.
     except ValuesError as error:
         return _Outcome(case, Finding.from_error(error, VALUES_ARE_ACCEPTED.id))
     except (TemplateError, ManifestError) as error:
         return _Outcome(case, Finding.from_error(error, TEMPLATES_RENDER.id))
 
-    # Some rules render the chart again, which is faster with fake keys and certificates.
-    return _Outcome(case, replace(release, chart=with_fake_keys(chart)))
+    return _Outcome(case, release)
 
 
 def _check_case(outcome: _Outcome, options: LintOptions) -> list[Finding]:
