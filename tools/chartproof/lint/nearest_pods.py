@@ -48,7 +48,7 @@ def nearest_miss(release: Release, owner: Manifest, selector: Mapping[str, Any])
         similar = nearest(str(labels[label]), values)
     else:
         actual = f"no {label}"
-        similar = nearest(label, closest.labels)
+        similar = nearest(str(label), map(str, closest.labels))
 
     reason = f"it requires {label}={labels[label]}, but the pods of {workload} have {actual}"
     miss = Miss(reason, Severity.ERROR if similar and len(missing) == 1 else severity)

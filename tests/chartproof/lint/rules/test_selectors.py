@@ -454,3 +454,31 @@ def test_selector_naming_a_custom_resource_is_a_note(
     assert (severity == "note") == finding.message.endswith(
         "may be created by the operator of Cluster db"
     )
+
+
+@pytest.mark.parametrize("rule", ["selector-matches-its-pods", "service-selects-pods"])
+@pytest.mark.parametrize(("selector", "labels"), [("tier", "2024"), ("2024", "tier")])
+def test_label_whose_key_is_a_number_does_not_crash_a_suggestion(
+    rule: str, selector: str, labels: str
+) -> None:
+    template = f"""\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: web}}
+spec:
+  selector:
+    matchLabels: {{{selector}: web}}
+  template:
+    metadata:
+      labels: {{{labels}: web}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: web}}
+spec:
+  selector: {{{selector}: web}}
+"""
+
+    (message,) = messages(found_in(rule, template))
+
+    assert f"requires {selector}=web" in message

@@ -31,7 +31,7 @@ def check(release: Release) -> Iterator[Finding]:
                 pod.owner,
                 (*_LABELS, label),
                 f"the selector requires {label}={selector[label]}, but the pods have {actual}",
-                hint=None if has_label else nearest(label, pod.labels),
+                hint=None if has_label else nearest(str(label), map(str, pod.labels)),
             )
 
         whole_selector = fields(pod.owner.body, *_SELECTOR)
