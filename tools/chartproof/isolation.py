@@ -20,7 +20,7 @@ from chartproof.errors import ChartproofError, user_errors
 Result = TypeVar("Result")
 
 MAX_DEFAULT_JOBS = 3
-"""The default is low because each child process takes up to 300 MB of memory."""
+"""The default is low because each child process takes up to 500 MB of memory."""
 
 
 class Child:
