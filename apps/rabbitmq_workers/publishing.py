@@ -8,7 +8,7 @@ import os
 import threading
 import weakref
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterable
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache, partial
@@ -35,11 +35,6 @@ from rabbitmq_workers.telemetry.tracing import trace_publish
 
 TIMEOUT = 10.0
 """Seconds to wait for a confirm. It is below a web server's usual request timeout of 30."""
-MAX_UNCONFIRMED_BYTES = 4 * 1024 * 1024
-"""About how much of a list may await its confirms, because pika buffers a copy of each body.
-
-Each call has its own window, so that a stalled queue doesn't hold up the messages for other queues.
-"""
 
 
 class Replacement(Sender, Protocol):
@@ -254,20 +249,17 @@ class Publisher:
     def _publish(self, bodies: list[Body], route: Route, timeout: float | None) -> None:
         """Check every message first, and then send them in steps, which bounds the memory."""
         drafts = [self._draft(body, route) for body in bodies]
-        sender = self._sender
+        step, sender = self._step, self._sender
         sent: deque[Publication] = deque()
-        end = overlap = 0
+        end = 0
 
         try:
-            for step, size in _split_into_steps(drafts, self._step):
-                self._wait(sent, timeout, leave=overlap)
-                publications = self._finish(step, route)
+            while end < len(drafts):
+                self._wait(sent, timeout, leave=step)
+                publications = self._finish(drafts[end : end + step], route)
                 sent += publications
-                end += len(step)
+                end += len(publications)
                 sender.send(publications)
-
-                # The next step needn't wait for this one, unless this one fills the whole window.
-                overlap = len(step) if size < MAX_UNCONFIRMED_BYTES else 0
 
             if replacements:
                 replacements[-1].after_send()
@@ -346,20 +338,6 @@ def _with_properties(body: Payload, properties: Properties) -> Body:
     if properties or isinstance(body, Publishing):
         return Publishing(body, **properties)
     return body
-
-
-def _split_into_steps(drafts: list[Draft], most: int) -> Iterator[tuple[list[Draft], int]]:
-    """Yield lists of at most `most` drafts, with their bytes. A list ends at half of the window."""
-    step, size = [], 0
-    for draft in drafts:
-        step.append(draft)
-        size += len(draft.body)
-        if len(step) == most or size >= MAX_UNCONFIRMED_BYTES // 2:
-            yield step, size
-            step, size = [], 0
-
-    if step:
-        yield step, size
 
 
 def _find_unconfirmed(bodies: list[Body], sent: deque[Publication]) -> list[Publishing]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import tracemalloc
 from collections.abc import Iterator
 from contextlib import closing
@@ -11,8 +12,8 @@ import pytest
 
 from rabbitmq_workers import BadMessageError, Publisher, Publishing, RefusedError, UnconfirmedError
 from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED
+from rabbitmq_workers.amqp.publisher import MAX_BUFFERED_BYTES
 from rabbitmq_workers.headers import REPUBLISHED
-from rabbitmq_workers.publishing import MAX_UNCONFIRMED_BYTES
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
 
@@ -66,7 +67,7 @@ def test_error_lists_every_message_that_has_not_arrived(
 
 
 def test_body_larger_than_the_window_is_sent(harness: WorkerHarness, publisher: Publisher) -> None:
-    bodies = [b"a", bytes(MAX_UNCONFIRMED_BYTES + 1), bytes(MAX_UNCONFIRMED_BYTES), b"b"]
+    bodies = [b"a", bytes(MAX_BUFFERED_BYTES + 1), bytes(MAX_BUFFERED_BYTES), b"b"]
 
     publisher.publish_many(bodies, harness.queue)
 
@@ -102,13 +103,31 @@ def test_large_bodies_for_a_stalled_queue_do_not_hold_up_another_queue(
     harness.broker.ctl("eval", f"sys:suspend({process}).")
     try:
         with pytest.raises(UnconfirmedError):
-            publisher.publish_many([bytes(MAX_UNCONFIRMED_BYTES)] * 2, stalled, timeout=1)
+            publisher.publish_many([bytes(MAX_BUFFERED_BYTES)] * 2, stalled, timeout=1)
         publisher.publish(b"next", harness.queue)
     finally:
         harness.broker.ctl("eval", f"sys:resume({process}).")
         harness.broker.delete(stalled)
 
     assert [body for _, body in harness.fetch(harness.queue)] == [b"next"]
+
+
+@pytest.mark.slow
+def test_concurrent_calls_need_little_memory_beyond_their_bodies(publisher: Publisher) -> None:
+    body = bytes(MB)
+
+    async def publish_all() -> None:
+        calls = [publisher.publish_async(body, "nowhere", mandatory=False) for _ in range(60)]
+        await asyncio.gather(*calls)
+
+    tracemalloc.start()
+    try:
+        asyncio.run(publish_all())
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+
+    assert peak < 10 * MB
 
 
 @pytest.mark.slow

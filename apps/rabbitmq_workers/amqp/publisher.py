@@ -23,6 +23,8 @@ from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 Item = TypeVar("Item")
 
+MAX_BUFFERED_BYTES = 4 * 1024 * 1024
+"""pika buffers a copy of each body, so after this many bytes, wait for the broker to read them."""
 DECLARE = (
     "Check the {0}'s name. To create the {0}s that your app's handlers use, or that it names in"
     " app.declare_{0}(), deploy the app or run `workers dev`."
@@ -94,6 +96,8 @@ class ConfirmingPublisher:
         self._max_unconfirmed = max_unconfirmed
         self._metrics = metrics
         self._channel: Channel | None = None
+        self._buffered_bytes = 0
+        """The size of the bodies that the broker may not have read yet."""
         self._resend_singly = 0
         """How many messages to resend singly, to find the one that the broker refuses."""
 
@@ -105,6 +109,7 @@ class ConfirmingPublisher:
 
         def ready(_frame: object) -> None:
             self._channel = channel
+            self._buffered_bytes = 0
             on_ready()
 
         channel.add_on_close_callback(self._on_close)
@@ -124,7 +129,7 @@ class ConfirmingPublisher:
             self.waiting.appendleft(publication)
 
     def flush(self) -> None:
-        """Send waiting messages, up to the limit of unconfirmed messages."""
+        """Send waiting messages, up to the limits of unconfirmed messages and buffered bytes."""
         channel = self._channel
         if channel is None or not channel.is_open:
             return
@@ -152,12 +157,23 @@ class ConfirmingPublisher:
             )
             count += 1
 
+            self._buffered_bytes += len(body)
+            if self._buffered_bytes >= MAX_BUFFERED_BYTES:
+                # This request changes nothing, and the broker answers it after reading the bodies.
+                # Waiting for confirms instead would let one stalled queue hold up all the others.
+                channel.basic_qos(callback=self._on_buffer_read)
+
         if self._metrics and count:
             self._metrics.published.inc(count)
 
     @property
     def _has_room(self) -> bool:
-        return len(self.unconfirmed) < (1 if self._resend_singly else self._max_unconfirmed)
+        most = 1 if self._resend_singly else self._max_unconfirmed
+        return len(self.unconfirmed) < most and self._buffered_bytes < MAX_BUFFERED_BYTES
+
+    def _on_buffer_read(self, _frame: object) -> None:
+        self._buffered_bytes = 0
+        self.flush()
 
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
