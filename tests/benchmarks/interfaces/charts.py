@@ -63,7 +63,8 @@ def _shape_rows() -> list[Row]:
         (shapes.dashboard, 2000, "dashboard lines", [failing, diff]),
         (shapes.long_template, 1000, "template lines", [failing, diff]),
         (shapes.long_line, 90, "kB in one line", [failing, diff]),
-        (shapes.large_values, 200, "kB of values", [test, failing, lint, diff]),
+        (shapes.large_values, 200, "kB of values", [test, failing, diff]),
+        (shapes.large_values, 100, "kB of values", [lint]),  # A ConfigMap holds only 1 MiB.
         (shapes.unread_map, 2000, "unread entries of a map", [lint]),
         (shapes.unread_keys, 200, "unread top-level keys", [lint]),
         (shapes.unread_overrides, 100, "misspelled keys", [lint]),
