@@ -123,7 +123,7 @@ def test_delivery_tags_restart_at_1_on_new_channel() -> None:
 
 
 def test_unconfirmed_messages_are_sent_again_in_order_and_before_waiting_ones() -> None:
-    publisher = ConfirmingPublisher(lambda _answered: None, max_unconfirmed=3, metrics=None)
+    publisher = ConfirmingPublisher(Mock(), Mock(), max_unconfirmed=3, metrics=None)
     for body in (b"1", b"2", b"3", b"4"):
         publisher.waiting.append(Publication(Outgoing(body, BasicProperties()), "orders"))
     assert flush_on_new_channel(publisher) == [b"1", b"2", b"3"]
@@ -136,7 +136,7 @@ def test_unconfirmed_messages_are_sent_again_in_order_and_before_waiting_ones() 
 
 def test_nack_that_covers_several_messages_fails_each_of_them() -> None:
     answered: list[Publication] = []
-    publisher = ConfirmingPublisher(answered.extend, max_unconfirmed=3, metrics=None)
+    publisher = ConfirmingPublisher(answered.extend, Mock(), max_unconfirmed=3, metrics=None)
     for body in (b"1", b"2", b"3"):
         publisher.waiting.append(Publication(Outgoing(body, BasicProperties()), "orders"))
     channel = Mock(Channel)

@@ -38,7 +38,9 @@ class PublishingListener(SessionListener):
     def __init__(self, max_unconfirmed: int, metrics: PublishMetrics | None) -> None:
         self.stall_reason = NOT_CONNECTED
         """Why confirms may be late."""
-        self._publisher = ConfirmingPublisher(self._on_answered, max_unconfirmed, metrics)
+        self._publisher = ConfirmingPublisher(
+            self._on_answered, self._flush, max_unconfirmed, metrics
+        )
         self._session: Session | None = None
         self._is_woken = False
 

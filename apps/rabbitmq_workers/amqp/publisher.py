@@ -81,11 +81,14 @@ class ConfirmingPublisher:
 
     When a channel closes, its unconfirmed messages are sent first on the next channel, marked as
     possible duplicates. `on_answered` gets the publications that each ack or nack covers.
+    `on_room` runs when the broker has read a full buffer. It calls `flush`, unless its owner has
+    paused, for example after a refusal.
     """
 
     def __init__(
         self,
         on_answered: Callable[[list[Publication]], None],
+        on_room: Callable[[], None],
         max_unconfirmed: int,
         metrics: PublishMetrics | None,
     ) -> None:
@@ -93,6 +96,7 @@ class ConfirmingPublisher:
         """What `flush` sends next. Any thread may append."""
         self.unconfirmed: Unconfirmed[Publication] = Unconfirmed()
         self._on_answered = on_answered
+        self._on_room = on_room
         self._max_unconfirmed = max_unconfirmed
         self._metrics = metrics
         self._channel: Channel | None = None
@@ -173,7 +177,7 @@ class ConfirmingPublisher:
 
     def _on_buffer_read(self, _frame: object) -> None:
         self._buffered_bytes = 0
-        self.flush()
+        self._on_room()
 
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)

@@ -10,6 +10,7 @@ from itertools import count
 from pathlib import Path
 
 from rabbitmq_workers import Publishing, is_shutting_down, publish
+from rabbitmq_workers.amqp.publisher import MAX_BUFFERED_BYTES
 
 
 def three() -> Iterator[str | bytes | Publishing]:
@@ -118,6 +119,11 @@ def outbox() -> Iterator[list[str]]:
     for first in count(1, 100):
         yield [str(number) for number in range(first, first + 100)]
         Path(os.environ["TRIAL_NOTED"]).write_text(str(first + 99))
+
+
+def album() -> Iterator[list[bytes]]:
+    """Yield a batch of three bodies, each of which fills the publisher's buffer."""
+    yield [bytes(MAX_BUFFERED_BYTES)] * 3
 
 
 def large() -> Iterator[bytes]:

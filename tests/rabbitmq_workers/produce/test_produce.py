@@ -21,6 +21,7 @@ from rabbitmq_workers.telemetry.metrics import ProducerMetrics
 from tests.rabbitmq_workers.places import with_source_line
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -332,3 +333,15 @@ def test_feed_publishes_at_the_configured_rate(
 
     assert harness.broker.depth(harness.queue) == 65
     assert sum(pauses) == pytest.approx(2.0)
+
+
+@pytest.mark.slow
+def test_producer_pauses_before_it_repeats_large_refused_messages(harness: WorkerHarness) -> None:
+    harness.replace_queue(x_max_length=0, x_overflow="reject-publish")
+    producer = harness.start("produce", source="sources:album")
+
+    def has_paused() -> bool:
+        return producer.metric("backpressure_seconds_total", reason="refused") > 2
+
+    wait_until(has_paused, every_s=0.2)
+    assert producer.metric("nacked_total") < 3 * 10  # Ten rounds, with pauses that double.
