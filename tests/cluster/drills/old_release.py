@@ -27,7 +27,7 @@ IS_FIXED = {is_fixed}
 
 
 @app.consumer("orders", exchange="events", routing_key={keys}, backoff=180)
-def book(message: Message, order: int) -> None:
+def book(order: int, message: Message) -> None:
     if not IS_FIXED:
         raise Reject("no such shop") if order < 10 else OSError("the database is down")
     shop, key = message.headers["shop"], message.original_routing_key
