@@ -181,7 +181,7 @@ def format_difference(field: FieldChange) -> str:
             return name + ", ".join(f"{item.mark}{item.text}" for item in items)
         removed = sum(line.mark == OLD for line in lines)
         added = sum(line.mark == NEW for line in lines)
-        return f"{name}{pluralize(removed, 'line')} removed, {added} added"
+        return f"{name}{pluralize(removed, 'line')} removed, {added:,} added"
 
     if not field.path:  # An image's tag comes last, so truncating would hide the difference.
         return f"{field.old} -> {field.new}"
