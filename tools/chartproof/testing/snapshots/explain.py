@@ -1,6 +1,7 @@
 """Explaining why a case doesn't match its snapshots."""
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from os.path import relpath
@@ -57,14 +58,18 @@ def explain(
         # without masks, and hold a real password.
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         is_traceable = len(objects) == 1 and objects[0].text.count("\n") <= _MAX_TRACED_LINES
-        for number, (path, diff) in enumerate(edits(old, new.text)):
+        found = [
+            (path, diff, _identify(path, diff, renames)) for path, diff in edits(old, new.text)
+        ]
+        places = Counter(edit for _, _, edit in found)
+        for number, (path, diff, edit) in enumerate(found):
             shown = map(str, cut_long_lines(diff))
             lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*shown]
             adds_lines = any(line.mark == NEW for line in diff)
             is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
-            yield Change("changed", _identify(path, diff, renames), file, new.templates, lines)
+            yield Change("changed", edit, file, new.templates, lines, places[edit])
 
 
 def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:

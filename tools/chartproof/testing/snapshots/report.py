@@ -22,6 +22,8 @@ class Change:
     file: str = field(compare=False)
     templates: Sequence[str] = field(default=(), compare=False)
     lines: Sequence[str] = field(default=(), compare=False)
+    places: int = field(default=1, compare=False)
+    """How often the file has this change."""
 
 
 @dataclass(frozen=True)
@@ -90,6 +92,10 @@ def _lines_by_heading(changes: Iterable[Change]) -> dict[str, list[str]]:
         if templates := _abridge(name for other in same for name in other.templates):
             heading += f", from {templates}"
         lines[heading] += change.lines
+
+        most = max(same, key=lambda other: other.places)
+        if most.places > 1:
+            lines[heading].append(f"{most.file} has this change in {most.places:,} places")
     return lines
 
 
