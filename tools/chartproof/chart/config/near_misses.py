@@ -59,8 +59,8 @@ def _is_one_slip_apart(found: str, expected: str) -> bool:
 
     Two slips would already turn chartproof into chart-prod, and values into volumes.
     """
-    start = len(os.path.commonprefix([found, expected]))
-    found, expected = found[start:], expected[start:]
+    while found and expected and found[0] == expected[0]:
+        found, expected = found[1:], expected[1:]
 
     swapped = found[1:2] + found[:1] + found[2:]
     return expected in (found[1:], swapped) or expected[1:] in (found, found[1:])
