@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from functools import reduce
 from pathlib import Path
 from typing import Any
 
@@ -101,6 +102,18 @@ def test_merge_does_not_modify_its_arguments(
     merged = merge(base, overrides)
     assert json.dumps([base, overrides]) == before
     assert merge(merged, overrides) == merged
+
+
+def maps_of(values):
+    return st.dictionaries(st.sampled_from("ab"), values)
+
+
+@given(st.lists(maps_of(st.recursive(st.none() | st.integers(0, 3), maps_of)), min_size=1))
+def test_merge_of_several_overrides_equals_one_merge_after_another(layers):
+    before = json.dumps(layers)
+
+    assert json.dumps(merge(*layers)) == json.dumps(reduce(merge, layers))
+    assert json.dumps(layers) == before
 
 
 def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:

@@ -89,17 +89,27 @@ def load_values(
     return values
 
 
-def merge(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge `overrides` into a copy of `base`. Keep nulls, which make Helm delete a default.
+def merge(base: Mapping[str, Any], *overrides: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge each override into a copy of `base`. Keep nulls, which make Helm delete a default.
+
+    Each map is copied at most once, however many of the overrides change it.
 
     Example:
         >>> merge({"image": {"name": "shop", "tag": "v1"}}, {"image": {"tag": "v2"}})
         {'image': {'name': 'shop', 'tag': 'v2'}}
     """
     merged = dict(base)
-    for key, value in overrides.items():
-        both_maps = isinstance(value, Mapping) and isinstance(merged.get(key), Mapping)
-        merged[key] = merge(merged[key], value) if both_maps else value
+    nested_overrides: dict[str, list[Mapping[str, Any]]] = {}
+    for override in overrides:
+        for key, value in override.items():
+            if isinstance(value, Mapping) and isinstance(merged.get(key), Mapping):
+                nested_overrides.setdefault(key, []).append(value)
+            else:
+                merged[key] = value
+                nested_overrides.pop(key, None)
+
+    for key, maps in nested_overrides.items():
+        merged[key] = merge(merged[key], *maps)
     return merged
 
 
@@ -120,29 +130,13 @@ def with_values(
     values: Mapping[str, Any], changes: Iterable[tuple[FieldPath, Any]]
 ) -> dict[str, Any]:
     """Like `with_value` for each path and value in turn, but copy `values` only once."""
-    merged: dict[str, Any] = {}
-    _merge_into(merged, values)
-    for path, value in changes:
-        _merge_into(merged, _nested(path, value))
-    return merged
+    return merge(values, *(_nested(path, value) for path, value in changes))
 
 
 def _nested(path: FieldPath, value: Any) -> Any:
     for step in reversed(path):
         value = {step: value}
     return value
-
-
-def _merge_into(target: dict[str, Any], overrides: Mapping[str, Any]) -> None:
-    """Merge in place. Afterwards, `target` shares no map with `overrides`."""
-    for key, value in overrides.items():
-        if not isinstance(value, Mapping):
-            target[key] = value
-            continue
-
-        if not isinstance(target.get(key), dict):
-            target[key] = {}
-        _merge_into(target[key], value)
 
 
 def read(file: Path) -> dict[str, Any]:
