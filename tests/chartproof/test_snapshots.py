@@ -160,6 +160,20 @@ def test_same_edit_of_several_objects_is_shown_once_and_hides_no_other(test: Run
     assert "+   replicas: 5" in own
 
 
+def test_change_that_repeats_in_one_object_is_counted(test: Run) -> None:
+    site = "\n    ".join(["[site{{ . }}]", "a=1", "b=2", "c=3", "port=80", "d=4", "e=5"])
+    template = "kind: ConfigMap\nmetadata: {name: sites}\ndata:\n  conf: |\n"
+    template += "{{- range until 5 }}\n    " + site + "\n{{- end }}\n"
+    Path("chart/templates/sites.yaml").write_text(template)
+    test("chart", "--update")
+    edit("chart/templates/sites.yaml", "port=80", "port=81")
+
+    code, out, _ = test("chart")
+
+    assert (code, out.count("port=81")) == (1, 1)
+    assert "sites-configmap.yaml has this change in 5 places" in out
+
+
 @pytest.mark.parametrize(("field", "times"), [("annotations", 1), ("data", 2)])
 def test_different_checksums_are_one_change_only_in_annotations(
     test: Run, field: str, times: int

@@ -130,19 +130,3 @@ def test_log_shows_each_rename_that_changes_a_date_or_an_account_number(test: Ru
 
     assert "+   name: data-20270202" in out
     assert "+   name: aws-222222222222" in out
-
-
-def test_change_that_repeats_in_one_object_is_counted(test: Run) -> None:
-    site = (
-        "[site{{ . }}]\n    a=1\n    b=2\n    c=3\n    port={{ $.Values.port }}\n    d=4\n    e=5"
-    )
-    template = "kind: ConfigMap\nmetadata: {name: sites}\ndata:\n  conf: |\n"
-    template += f"{{{{- range until 5 }}}}\n    {site}\n{{{{- end }}}}\n"
-    write(template, "port: 80")
-    test("--update")
-    write(template, "port: 81")
-
-    code, out, _ = test()
-
-    assert (code, out.count("port=81")) == (1, 1)
-    assert "sites-configmap.yaml has this change in 5 places" in out
