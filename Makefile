@@ -206,7 +206,7 @@ soak-workers: .venv/ready ## inject random faults into workers and their broker 
 	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)
 
 # Each name is a module in tests/benchmarks. tests/README.md says what it measures.
-BENCHMARKS := interfaces workers bad-deploy failures sizing recall
+BENCHMARKS := interfaces workers bad-deploy failures sizing costs recall
 BENCH_ARGS_recall = $(CLONES)
 BENCH_NEEDS_workers := .venv/plots
 
