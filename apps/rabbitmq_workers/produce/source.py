@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Sized
 
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
 from rabbitmq_workers.errors import ConfigError
@@ -59,4 +59,16 @@ def _call(
         )
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
         raise invalid(f"returned {type(items).__name__}", "Use yield for each message instead.")
-    yield from items
+
+    result = yield from items
+    if _may_be_messages(result):
+        raise invalid(
+            f"has ended, and returned {type(result).__name__}, which was not published",
+            "Use yield for the last messages too, and return nothing.",
+        )
+
+
+def _may_be_messages(result: object) -> bool:
+    """Return whether a generator's result is anything but None, a count or an empty collection."""
+    is_empty = isinstance(result, Sized) and len(result) == 0
+    return not (result is None or isinstance(result, int) or is_empty)

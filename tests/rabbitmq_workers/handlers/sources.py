@@ -85,6 +85,12 @@ def yields_a_number() -> Iterator[object]:
     yield 2
 
 
+def returns_the_rest():
+    """Return the last, shorter list instead of yielding it."""
+    yield ["one", "two"]
+    return ["three"]
+
+
 def breaks_after_two_hundred() -> Iterator[str]:
     """Fail in the middle."""
     for each in range(200):

@@ -85,6 +85,14 @@ def test_function_that_fails_before_its_first_message_exits_even_without_a_broke
     assert text in str(producer.lines)
 
 
+def test_generator_that_returns_its_last_messages_fails(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="sources:returns_the_rest")
+
+    assert producer.exit_code() == 2
+    assert "returned list, which was not published" in str(producer.lines)
+    assert harness.broker.depth(harness.queue) == 2
+
+
 def test_function_that_publishes_by_itself_succeeds_only_if_it_ends(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:

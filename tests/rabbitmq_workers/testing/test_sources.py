@@ -81,6 +81,28 @@ def test_error_of_a_source_is_raised_in_the_test_after_its_earlier_messages() ->
     assert len(broker.published("orders")) == 200
 
 
+def returning(result):
+    def source():
+        yield "first"
+        return result
+
+    return source
+
+
+@pytest.mark.parametrize("rest", [["last"], {"id": 2}, "last", Publishing("last"), iter(["last"])])
+def test_generator_that_returns_messages_fails_the_test(rest):
+    with MemoryBroker() as broker, pytest.raises(ConfigError, match="which was not published"):
+        broker.produce(returning(rest), "orders")
+
+
+@pytest.mark.parametrize("result", [None, 0, 1200, True, [], ()])
+def test_generator_may_return_a_count_or_nothing(result):
+    with MemoryBroker() as broker:
+        broker.produce(returning(result), "orders")
+
+    assert len(broker.published("orders")) == 1
+
+
 @pytest.mark.parametrize(
     ("source", "queue", "error", "text"),
     [
