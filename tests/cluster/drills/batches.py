@@ -173,10 +173,12 @@ def test_source_that_raises_fails_helm_and_its_log_shows_why(shop: Shop, batch_v
 
     batches.wait_for_job(shop, "Failed")
     guide = section(read_page("guides/workers/batches.md"), "When a Job fails")
-    logs, _delete = shell_lines(guide.replace("component=producer", "component=batch"))
+    guide = guide.replace("instance=demo", f"instance={shop.target.release}")
+    logs, delete = shell_lines(guide.replace("component=producer", "component=batch"))
     output = shop.kubectl(*shlex.split(logs)[1:])
     assert output.count(r"raise ValueError(\"the last row is spoilt\")") == 2
     assert batches.take_ids(shop).total() == 2 * ROWS
+    assert "deleted" in shop.kubectl(*shlex.split(delete)[1:])
 
 
 def test_source_that_ends_in_a_deployment_is_published_once(shop: Shop, batch_values: str) -> None:
