@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Generator, Iterable, Sized
+from typing import cast
 
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
 from rabbitmq_workers.errors import ConfigError
@@ -60,7 +61,7 @@ def _call(
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
         raise invalid(f"returned {type(items).__name__}", "Use yield for each message instead.")
 
-    result = yield from items
+    result = yield from cast("Generator[Body, None, object]", items)
     if _may_be_messages(result):
         raise invalid(
             f"has ended, and returned {type(result).__name__}, which was not published",
