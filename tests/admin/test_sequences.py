@@ -400,7 +400,7 @@ def _policies(definitions: Values) -> Values:
 def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> None:
     # Hypothesis accepts any factory, but its annotation asks for a class.
     run_state_machine_as_test(
-        lambda: Upgrades(deployment),  # type: ignore[arg-type]
+        lambda: Upgrades(deployment),
         settings=settings(
             max_examples=int(os.environ.get("SEQUENCES", "2")),
             stateful_step_count=int(os.environ.get("STEPS", "12")),

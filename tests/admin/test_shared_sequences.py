@@ -292,7 +292,7 @@ def test_shared_broker_equals_the_model_after_every_step(
 ) -> None:
     # Hypothesis accepts any factory, but its annotation asks for a class.
     run_state_machine_as_test(
-        lambda: Releases(deployment, add_service),  # type: ignore[arg-type]
+        lambda: Releases(deployment, add_service),
         settings=settings(
             max_examples=int(os.environ.get("SEQUENCES", "2")),
             stateful_step_count=int(os.environ.get("STEPS", "20")),

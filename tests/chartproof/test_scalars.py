@@ -29,7 +29,7 @@ TABLE = "".join(f"k{number}: {form}\n" for number, form in enumerate(FORMS))
 def by_form(values: dict[str, object]) -> dict[str, str]:
     """Describe the value of each form. Helm turns every number into a float."""
     read = (values[f"k{number}"] for number in range(len(FORMS)))
-    described = (repr(it + 0.0 if type(it) in (int, float) else it) for it in read)  # type: ignore[operator]
+    described = (repr(it + 0.0 if type(it) in (int, float) else it) for it in read)
     return dict(zip(FORMS, described, strict=True))
 
 

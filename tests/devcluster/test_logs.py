@@ -92,7 +92,7 @@ class Lines(list[Line]):
 
 def followed(watch: FakeWatch, lines: Lines, history_s: float = 1e9) -> PodFollower:
     # FakeWatch has only the parts of Watch that a follower uses.
-    return PodFollower(watch, "", lines.append, history_s)  # type: ignore[arg-type]
+    return PodFollower(watch, "", lines.append, history_s)
 
 
 def test_line_that_the_server_repeats_is_emitted_once() -> None:

@@ -53,7 +53,7 @@ class FakeSession(Session):
     """A session without a connection."""
 
     def __init__(self, channel: FakeChannel) -> None:
-        self.channel = channel  # type: ignore[assignment]
+        self.channel = channel
         self.queue = channel.name
         self.vhost = "/"
         self.ready = self.blocked = False

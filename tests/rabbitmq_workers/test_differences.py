@@ -149,7 +149,7 @@ class Label:
 
 
 class Link(BaseModel):
-    url: HttpUrl = "https://example.com"  # type: ignore[assignment]
+    url: HttpUrl = "https://example.com"
 
 
 class Color(Enum):
@@ -258,7 +258,7 @@ def test_refusal_quotes_no_value() -> None:
         (Cleanup, Cleanup(), Cleanup()),
         (Aliased, Aliased(dryRun=True), Aliased(dryRun=True)),
         (Aliased, {"dryRun": True}, Aliased(dryRun=True)),
-        (Point, Point("7"), Point(7)),  # type: ignore[arg-type]
+        (Point, Point("7"), Point(7)),
         (Label, Label(" a "), Label("a")),
         (Link, Link(), Link(url=HttpUrl("https://example.com"))),
         (str | Path, Path("a"), "a"),
@@ -336,14 +336,14 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
 
     return rng.choice(
         [
-            Sample(list[item], lambda: some(inner.make)),  # type: ignore[valid-type]
+            Sample(list[item], lambda: some(inner.make)),
             Sample(item | None, lambda: rng.choice([None, inner.make()])),
             Sample(
-                tuple[set[keys], item],  # type: ignore[valid-type]
+                tuple[set[keys], item],
                 lambda: (set(some(key.make)), inner.make()),
             ),
             Sample(
-                dict[keys, item],  # type: ignore[valid-type]
+                dict[keys, item],
                 lambda: {each: inner.make() for each in some(key.make)},
             ),
             Sample(job, lambda: job.model_construct(value=inner.make())),

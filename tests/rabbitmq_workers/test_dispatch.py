@@ -218,7 +218,7 @@ def test_error_for_a_message_without_a_handler_fits_its_type_and_key(
 def test_unknown_type_in_a_batch_fails_alone() -> None:
     mail = Mail(welcome=list[Welcome])
     assert len(mail.deliver(Welcome(1), DeleteAccount(2), Welcome(3))) == 1
-    assert [job for _, batch in mail.got for job in batch] == [Welcome(1), Welcome(3)]  # type: ignore[attr-defined]
+    assert [job for _, batch in mail.got for job in batch] == [Welcome(1), Welcome(3)]
 
 
 def test_each_handler_has_its_own_retries_and_is_named_in_its_dead_letters() -> None:

@@ -269,7 +269,7 @@ def takes_typing_list(messages: List[Message]) -> None:  # noqa: UP006 (the case
     """Accept a batch, annotated with typing.List."""
 
 
-def takes_for_checkers(messages: list[Message], other: NoSuchType = None) -> None:  # type: ignore[name-defined]  # noqa: F821
+def takes_for_checkers(messages: list[Message], other: NoSuchType = None) -> None:  # noqa: F821
     """Accept a batch, next to a parameter whose type is undefined at run time."""
 
 
@@ -277,7 +277,7 @@ def takes_strings(messages: list[str]) -> None:
     """Accept a batch of strings."""
 
 
-def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
+def takes_anything(message) -> None:
     """Accept a parameter without an annotation."""
 
 

@@ -120,7 +120,7 @@ def test_publish_reads_env_settings_and_ignores_unknown_variables(
     rabbitmq_workers.publish("hello", harness.queue)
     rabbitmq_workers.publish_many(["a", b"b", Publishing("c", id="own")], harness.queue)
     assert [body for _, body in harness.fetch(harness.queue)] == [b"hello", b"a", b"b", b"c"]
-    rabbitmq_workers.publish.__self__.close()  # type: ignore[attr-defined]
+    rabbitmq_workers.publish.__self__.close()
 
 
 def test_publish_without_url_names_the_variable(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -155,7 +155,7 @@ def test_failed_publish_raises_immediately_without_affecting_others(
     ):
         publisher.publish("lost", "nowhere", "amq.direct")
     with pytest.raises(ValueError, match="body can't be of type int"):
-        publisher.publish(3, harness.queue)  # type: ignore[arg-type]
+        publisher.publish(3, harness.queue)
     with ThreadPoolExecutor(8) as threads:
         good = [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50)]
         with pytest.raises(rabbitmq_workers.RefusedError, match="no exchange 'missing'"):
@@ -190,7 +190,7 @@ def test_unroutable_message_is_dropped_if_not_mandatory(publisher: Publisher) ->
 
 def test_routing_key_none_is_refused_before_it_is_sent(publisher: Publisher) -> None:
     with pytest.raises(rabbitmq_workers.BadMessageError, match="is None, but it must be a str"):
-        publisher.publish("reply", None)  # type: ignore[arg-type]
+        publisher.publish("reply", None)
 
 
 def test_publisher_sets_the_remaining_amqp_properties(

@@ -320,7 +320,7 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
         with pytest.raises(TypeError, match="Hero has no value for id"):
             jobs.greet.send(hero)
 
-        team = create_model("Team", heroes=(list[jobs.Hero], ...))  # type: ignore[name-defined]
+        team = create_model("Team", heroes=(list[jobs.Hero], ...))
         holders: list[Any] = [{"hero": hero}, [1, (hero,)], Point(hero)]
         holders.append(team.model_construct(heroes=[hero]))
         for holder in holders:

@@ -148,7 +148,7 @@ def test_first_host_is_randomized_per_worker() -> None:
 
 @given(st.randoms(use_true_random=False))
 def test_failed_host_comes_last_in_next_round(random: object) -> None:
-    hosts_to_try = HostSelector(shuffle=random.shuffle)  # type: ignore[attr-defined]
+    hosts_to_try = HostSelector(shuffle=random.shuffle)
     failed = hosts_to_try.take(THREE)
     hosts_to_try.reset()
     assert hosts_to_try.is_exhausted

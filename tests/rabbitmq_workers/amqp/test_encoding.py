@@ -100,7 +100,7 @@ def sent_and_read(payload: Any, annotation: Any = None) -> Any:
         (job(SecretStr, SECRET).model_dump(), "a secret in dict.value,"),
         ({1: SecretStr(SECRET)}, "a secret in dict.1,"),
         (Open.model_validate({"key": SecretStr(SECRET)}), "a secret in Open.key,"),
-        (Placed(SecretStr(SECRET)), "a secret in Placed.id,"),  # type: ignore[arg-type]
+        (Placed(SecretStr(SECRET)), "a secret in Placed.id,"),
         ([Placed(1), Placed(2)], "A list of Placed can't be one message"),
     ],
 )
@@ -173,7 +173,7 @@ def test_payload_is_sent_as_pydantic_writes_it(payload: Any, written: object) ->
     [
         (3, "A message's body can't be of type int. Publish a"),
         (None, "A message's body can't be of type NoneType. Publish a"),
-        (Publishing(3), "A message's body can't be of type int. Publish a"),  # type: ignore[arg-type]
+        (Publishing(3), "A message's body can't be of type int. Publish a"),
         (
             "\ud800",
             "The body can't be encoded as UTF-8 ('utf-8' codec can't encode character '\\ud800'",
@@ -183,10 +183,10 @@ def test_payload_is_sent_as_pydantic_writes_it(payload: Any, written: object) ->
             Publishing("", "\u00e9" * 128),
             f"The id that starts with '{'é' * 40}' takes 256 bytes. Shorten it to at most 255",
         ),
-        (Publishing("", 7), "The id is of type int, but it must be a str"),  # type: ignore[arg-type]
+        (Publishing("", 7), "The id is of type int, but it must be a str"),
         (Publishing("", content_type=""), "The content_type is empty"),
-        (Publishing("", headers=[1]), "The headers are of type list. Pass a dict"),  # type: ignore[arg-type]
-        (Publishing("", headers={1: 2}), "The header name 1 is of type int"),  # type: ignore[dict-item]
+        (Publishing("", headers=[1]), "The headers are of type list. Pass a dict"),
+        (Publishing("", headers={1: 2}), "The header name 1 is of type int"),
         (
             Publishing("", headers={"n" * 256: 2}),
             f"The header name that starts with '{'n' * 40}' takes 256 bytes",

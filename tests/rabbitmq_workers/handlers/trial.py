@@ -128,7 +128,7 @@ def fail_at_first(message: Message) -> None:
 def spoil(message: Message) -> None:
     """Log the message, overwrite its body, and fail the first two attempts."""
     logs.event("came", price=message.headers["price"], body=message.body.decode())
-    message.body = None  # type: ignore[assignment]
+    message.body = None
     fail_at_first(message)
 
 

@@ -60,7 +60,7 @@ def test_user_logging_config_cannot_silence_or_duplicate_worker_logs(
     logging.config.dictConfig({"version": 1})
     logging.basicConfig(level="INFO", stream=sys.stdout)
     logging.disable(logging.CRITICAL)
-    logging.setLogRecordFactory(lambda *_: 1 / 0)  # type: ignore[arg-type]
+    logging.setLogRecordFactory(lambda *_: 1 / 0)
     logs.event("failed", id="a-1")
     [line] = capsys.readouterr().out.splitlines()
     assert json.loads(line)["id"] == "a-1"

@@ -156,11 +156,11 @@ def plain(headers: Any) -> dict[str, Any]:
     fields = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
     fields["x-exception-location"] = fields["x-exception-location"].partition(":")[0]
     text = json.dumps(fields, default=lambda _time: "a time")
-    return json.loads(text)  # type: ignore[no-any-return]
+    return json.loads(text)
 
 
 def renamed(fields: dict[str, Any], queue: str) -> dict[str, Any]:
-    return json.loads(json.dumps(fields).replace(queue, "queue"))  # type: ignore[no-any-return]
+    return json.loads(json.dumps(fields).replace(queue, "queue"))
 
 
 def publish(harness: WorkerHarness, messages: list[Message]) -> None:
@@ -214,7 +214,7 @@ def test_deliver_returns_result_per_message_in_input_order() -> None:
 def test_unannotated_second_parameter_gets_the_message_by_its_name() -> None:
     ids = []
 
-    def note(_body: str, message) -> None:  # type: ignore[no-untyped-def]
+    def note(_body: str, message) -> None:
         ids.append(message.id)
 
     deliver(note, ["one"])

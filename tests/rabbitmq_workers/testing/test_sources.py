@@ -117,4 +117,4 @@ def test_mistake_that_stops_the_real_producer_fails_the_test(
     source: object, queue: str, error: type[Exception], text: str
 ) -> None:
     with MemoryBroker(queues=["orders"]) as broker, pytest.raises(error, match=text):
-        broker.produce(source, queue)  # type: ignore[arg-type]
+        broker.produce(source, queue)

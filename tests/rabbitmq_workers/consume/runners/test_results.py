@@ -134,7 +134,7 @@ class UnprintableError(Exception):
 
 def corrupt_and_fail(message: Message) -> None:
     """Destroy the message's properties, which the failure log needs, and then fail."""
-    message.properties = None  # type: ignore[assignment]
+    message.properties = None
     raise ValueError("corrupted")
 
 
