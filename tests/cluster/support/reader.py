@@ -16,6 +16,7 @@ from devcluster.release.helm import Target
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
+from tests.cluster.support.releases import wait_until_reusable
 from tests.support.guide import Outcome, follow
 from tests.support.helm import homes
 from tests.support.tools import HELM4, JQ, KUBECTL
@@ -65,6 +66,7 @@ def reader(cluster: Cluster, namespace: str, folder: Path) -> Reader:
 
     `folder` gets a kubeconfig, and a link to this repository's chart unless it has a chart/.
     """
+    wait_until_reusable(cluster, namespace)
     ensure_namespace(connect(cluster.kubeconfig, None), namespace)
     if not (folder / "chart").exists():
         (folder / "chart").symlink_to(REPOSITORY / "chart")

@@ -150,6 +150,17 @@ def delete_namespace(target: Target) -> None:
             pod.delete(grace_period=SHORTEST_GRACE_SECONDS)
 
 
+def wait_until_reusable(cluster: Cluster, *namespaces: str) -> None:
+    """Wait until none of these namespaces is still being deleted after an earlier test."""
+    api = connect(cluster.kubeconfig, None)
+
+    def terminating() -> set[str]:
+        found = Namespace.list(api=api, field_selector="status.phase=Terminating")
+        return {each.name for each in found}
+
+    wait_for(lambda: terminating().isdisjoint(namespaces))
+
+
 def rabbitmqctl(watch: Watch, *words: str) -> str:
     """Run rabbitmqctl in the newest broker pod, and return its output even if it fails."""
     return ask_broker(watch, watch.pods(BROKERS)[-1], "rabbitmqctl", "--quiet", *words)

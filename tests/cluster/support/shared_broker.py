@@ -9,13 +9,18 @@ from pathlib import Path
 from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import delete_namespace, worker_image_values
+from tests.cluster.support.releases import (
+    delete_namespace,
+    wait_until_reusable,
+    worker_image_values,
+)
 from tests.support.guide import read_page
 
 
 @contextmanager
 def platform_reader(cluster: Cluster, folder: Path) -> Iterator[Reader]:
     """Provide a reader of the page, and remove its three namespaces afterwards."""
+    wait_until_reusable(cluster, "billing", "shop")
     try:
         yield reader(cluster, "platform", folder)
     finally:
