@@ -20,7 +20,7 @@ from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import create_target, delete_namespace, worker_image_values
 
 NAME = "costs"
-QUEUE_COUNTS = (1, 10, 50, 200)
+QUEUE_COUNTS = (1, 10, 50, 100)
 PROCESSES = 4
 BACKLOG = 1_000_000
 SETTLE_S = 30
