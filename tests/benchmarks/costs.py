@@ -8,16 +8,13 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
-from devcluster import CHART
 from devcluster.release.watch import COMPONENT, Watch, name
 from tests.cluster.support.nodes import private_cluster
-from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
-from tests.cluster.support.releases import create_target, delete_namespace, worker_image_values
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import create_target, delete_namespace
 
 NAME = "costs"
 QUEUE_COUNTS = (1, 10, 50, 100)
@@ -35,6 +32,7 @@ def backlog():
     for _ in range({BACKLOG} // 500):
         yield [b"x" * 200] * 500
 """
+WITH_CODE = {"workerDefaults": {"code": {"files": {"shop.py": CODE}}}}
 OFF = {"enabled": False}
 
 
@@ -63,19 +61,11 @@ def read_usage(client: ReleaseClient, component: str) -> Usage:
     )
 
 
-def deploy(client: ReleaseClient, values: Mapping[str, Any]) -> None:
-    """Install or upgrade to these values, with CODE as the module `shop`."""
-    image = f"--values={worker_image_values(client.target.cluster)}"
-    given = {"workerDefaults": {"code": {"files": {"shop.py": CODE}}}, **values}
-    as_option = f"--set-json={json.dumps(given)}"
-    client.helm("upgrade", CHART, "--install", image, as_option, *WAIT_OPTIONS)
-
-
 def measure_idle(client: ReleaseClient, queues: int, **consumer: object) -> dict[str, int]:
     """Measure a broker, and one consumer of this many empty queues."""
     consumer["queues"] = [f"queue{number}" for number in range(queues)]
     consumer |= {"handler": "shop:handle", "replicas": 1}
-    deploy(client, {"producer": OFF, "consumer": consumer})
+    client.deploy({**WITH_CODE, "producer": OFF, "consumer": consumer})
 
     time.sleep(SETTLE_S)
     starts = {component: read_usage(client, component) for component in ("broker", "consumer")}
@@ -93,7 +83,7 @@ def measure_idle(client: ReleaseClient, queues: int, **consumer: object) -> dict
 def measure_backlog(client: ReleaseClient) -> dict[str, int]:
     """Fill one queue that has no consumer, and return the broker's memory during and after that."""
     producer = {"kind": "Job", "source": "shop:backlog", "queue": "orders", "rate": 0}
-    deploy(client, {"producer": producer, "consumer": OFF})
+    client.deploy({**WITH_CODE, "producer": producer, "consumer": OFF})
     job = client.resource("job", "producer")
 
     peak = 0

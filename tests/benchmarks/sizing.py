@@ -18,20 +18,14 @@ from typing import Any
 
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
-from devcluster import CHART
 from devcluster.release.ledger import Ledger
 from devcluster.release.logs import Line
 from devcluster.release.watch import COMPONENT, Watch, name
 from tests.cluster.support import addons
 from tests.cluster.support.node_logs import following
 from tests.cluster.support.nodes import private_cluster
-from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
-from tests.cluster.support.releases import (
-    count_ready_pods,
-    create_target,
-    wait_for,
-    worker_image_values,
-)
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import count_ready_pods, create_target, wait_for
 
 NAME = "sizing"
 WINDOW_S = 15
@@ -81,9 +75,7 @@ class Bench:
 
     def deploy(self, values: Mapping[str, Any]) -> None:
         """Install or upgrade to BASE and these values."""
-        image = f"--values={worker_image_values(self.client.target.cluster)}"
-        given = f"--set-json={json.dumps(merge(BASE, values))}"
-        self.client.helm("upgrade", CHART, "--install", image, given, *WAIT_OPTIONS)
+        self.client.deploy(merge(BASE, values))
 
     def backlog(self) -> int:
         """Return how many confirmed messages are not handled yet."""

@@ -5,14 +5,16 @@ from __future__ import annotations
 import json
 import subprocess
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from devcluster import CHART
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name, pod_status
-from tests.cluster.support.releases import BROKERS, wait_for
+from tests.cluster.support.releases import BROKERS, wait_for, worker_image_values
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
@@ -51,6 +53,12 @@ class ReleaseClient:
         found, output = self.run(self.tool, verb, self.target.release, *words)
         assert found == code, output
         return output
+
+    def deploy(self, values: Mapping[str, Any]) -> None:
+        """Install or upgrade our chart to these values and the cluster's worker image, and wait."""
+        image = f"--values={worker_image_values(self.target.cluster)}"
+        given = f"--set-json={json.dumps(values)}"
+        self.helm("upgrade", CHART, "--install", image, given, *WAIT_OPTIONS)
 
     def revision(self) -> int:
         """Return the number of the release's latest revision."""
