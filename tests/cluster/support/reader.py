@@ -13,10 +13,9 @@ import yaml
 from devcluster.engine import Cluster
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
-from devcluster.release.install import ensure_namespace
-from devcluster.release.watch import Watch, connect
+from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.support.releases import wait_until_reusable
+from tests.cluster.support.releases import create_target
 from tests.support.guide import Outcome, follow
 from tests.support.helm import homes
 from tests.support.tools import HELM4, JQ, KUBECTL
@@ -66,8 +65,7 @@ def reader(cluster: Cluster, namespace: str, folder: Path) -> Reader:
 
     `folder` gets a kubeconfig, and a link to this repository's chart unless it has a chart/.
     """
-    wait_until_reusable(cluster, namespace)
-    ensure_namespace(connect(cluster.kubeconfig, None), namespace)
+    create_target(cluster, namespace)
     if not (folder / "chart").exists():
         (folder / "chart").symlink_to(REPOSITORY / "chart")
     settings = yaml.safe_load(cluster.kubeconfig.read_text())

@@ -136,6 +136,7 @@ def kill_pod(target: Target, pod: Mapping[str, Any]) -> None:
 
 def create_target(cluster: Cluster, namespace: str) -> Target:
     """Create a namespace that enforces `restricted`, and return a Target of the same name in it."""
+    wait_until_reusable(cluster, namespace)
     ensure_namespace(connect(cluster.kubeconfig, None), namespace)
     return Target(cluster, namespace, namespace)
 
