@@ -80,10 +80,7 @@ def load_values(
         >>> load_values([Path("shop/ci/large-values.yaml")], ["image.tag=v2"])
         {'replicaCount': 5, 'image': {'tag': 'v2'}}
     """
-    values: dict[str, Any] = {}
-    for file in files:
-        values = merge(values, read(file))
-    values = merge(values, inline or {})
+    values = merge({}, *map(read, files), inline or {})
     for expression in sets:
         values = set_values(values, expression)
     return values
