@@ -96,7 +96,7 @@ def test_generator_that_returns_messages_fails_the_test(rest):
 
 
 @pytest.mark.parametrize("result", [None, 0, 1200, True, [], ()])
-def test_generator_may_return_a_count_or_nothing(result):
+def test_generator_that_returns_a_count_or_nothing_passes_the_test(result):
     with MemoryBroker() as broker:
         broker.produce(returning(result), "orders")
 
