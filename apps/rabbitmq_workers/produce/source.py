@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Generator, Iterable, Sized
+from numbers import Number
 from typing import cast
 
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS
@@ -65,11 +66,12 @@ def _call(
     if _may_be_messages(result):
         raise invalid(
             f"has ended, and returned {type(result).__name__}, which was not published",
-            "Use yield for the last messages too, and return nothing.",
+            "If the result holds messages, yield them instead. Otherwise, don't return it. Each"
+            " restart or retry runs the source again, and repeats whatever it has published.",
         )
 
 
 def _may_be_messages(result: object) -> bool:
-    """Return whether a generator's result is anything but None, a count or an empty collection."""
+    """Return whether a generator's result is anything but None, a number or an empty collection."""
     is_empty = isinstance(result, Sized) and len(result) == 0
-    return not (result is None or isinstance(result, int) or is_empty)
+    return not (result is None or isinstance(result, Number) or is_empty)

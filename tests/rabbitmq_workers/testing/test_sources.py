@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterator
+from decimal import Decimal
 from itertools import count
 
 import pytest
@@ -95,8 +96,8 @@ def test_generator_that_returns_messages_fails_the_test(rest):
         broker.produce(returning(rest), "orders")
 
 
-@pytest.mark.parametrize("result", [None, 0, 1200, True, [], ()])
-def test_generator_that_returns_a_count_or_nothing_passes_the_test(result):
+@pytest.mark.parametrize("result", [None, 0, 1200, 2.5, Decimal(3), True, [], ()])
+def test_generator_that_returns_a_number_or_nothing_passes_the_test(result):
     with MemoryBroker() as broker:
         broker.produce(returning(result), "orders")
 
