@@ -398,7 +398,6 @@ def _policies(definitions: Values) -> Values:
 @pytest.mark.timeout(0)  # A long run takes an hour. Every wait in a step has its own limit.
 @pytest.mark.slow
 def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> None:
-    # Hypothesis accepts any factory, but its annotation asks for a class.
     run_state_machine_as_test(
         lambda: Upgrades(deployment),
         settings=settings(

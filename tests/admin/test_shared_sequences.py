@@ -290,7 +290,6 @@ def _routes(definitions: Values, exchange: str) -> set[tuple[str, str, str]]:
 def test_shared_broker_equals_the_model_after_every_step(
     deployment: Deployment, add_service: Callable[..., Service]
 ) -> None:
-    # Hypothesis accepts any factory, but its annotation asks for a class.
     run_state_machine_as_test(
         lambda: Releases(deployment, add_service),
         settings=settings(

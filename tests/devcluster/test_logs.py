@@ -91,7 +91,6 @@ class Lines(list[Line]):
 
 
 def followed(watch: FakeWatch, lines: Lines, history_s: float = 1e9) -> PodFollower:
-    # FakeWatch has only the parts of Watch that a follower uses.
     return PodFollower(watch, "", lines.append, history_s)
 
 
