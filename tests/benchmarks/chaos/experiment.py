@@ -93,10 +93,8 @@ class Experiment:
         watch = Watch(self._release.client.target)
         while not stop.wait(SAMPLE_S):
             with suppress(*API_ERRORS):
-                ready = count_ready_pods(watch)
-                messages = self._ledger.confirmed(), self._ledger.handled()
-                sample = Sample(self._now(), *messages, ready["broker"], ready["consumer"])
-                self.timeline.samples.append(sample)
+                brokers = count_ready_pods(watch)["broker"]
+                self.timeline.samples.append(Sample(self._now(), self._ledger.handled(), brokers))
 
     def _now(self) -> float:
         return time.time() - self._began

@@ -18,10 +18,10 @@ LABEL_ROWS = 30
 
 
 def draw(timeline: Timeline, title: str, file: Path) -> None:
-    """Write three plots, in which time runs down: rate, backlog and brokers. Faults are bands."""
+    """Write two plots, in which time runs down: the rate and the brokers. Faults are bands."""
     figure = new_figure(height_inches=6.5)
     figure.suptitle(title, size=12, weight="bold")
-    rate, backlog, brokers = plots = figure.subplots(1, 3, sharey=True, width_ratios=[4, 3, 2])
+    rate, brokers = plots = figure.subplots(1, 2, sharey=True, width_ratios=[2, 1])
     samples = timeline.samples
     times = [sample.at for sample in samples]
 
@@ -31,10 +31,6 @@ def draw(timeline: Timeline, title: str, file: Path) -> None:
     rate.plot(handled, middles, color=ACCENT)
     rate.set_xlabel("handled\na second")
 
-    waiting = [max(0, sample.confirmed - sample.handled) for sample in samples]
-    backlog.plot(waiting, times, color=INK)
-    backlog.set_xlabel("backlog")
-
     brokers.plot([sample.brokers for sample in samples], times, color=INK)
     brokers.set_xlabel("ready\nbrokers")
 
@@ -42,7 +38,7 @@ def draw(timeline: Timeline, title: str, file: Path) -> None:
         plot.set_ylim(times[-1], 0)
         plot.update_datalim([(0, 0)])
         plot.tick_params(left=False)
-        plot.locator_params(axis="x", nbins=2, integer=True)
+        plot.locator_params(axis="x", nbins=4, integer=True)
         for number, band in enumerate(timeline.bands):
             plot.axhspan(band.start, band.end, color=BANDS[number % 2], zorder=0)
 

@@ -9,13 +9,11 @@ from math import inf
 
 @dataclass(frozen=True)
 class Sample:
-    """The message counts and the numbers of ready pods at one moment."""
+    """The numbers of handled messages and of ready brokers at one moment."""
 
     at: float
-    confirmed: int
     handled: int
     brokers: int
-    consumers: int
 
 
 @dataclass(frozen=True)
