@@ -97,7 +97,7 @@ def test_generator_that_returns_messages_fails_the_test(rest):
 
 
 @pytest.mark.parametrize("result", [None, 0, 1200, 2.5, Decimal(3), True, [], ()])
-def test_generator_that_returns_a_number_or_nothing_passes_the_test(result):
+def test_generator_that_returns_a_number_or_nothing_publishes_only_what_it_yields(result):
     with MemoryBroker() as broker:
         broker.produce(returning(result), "orders")
 
