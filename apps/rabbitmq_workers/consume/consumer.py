@@ -336,8 +336,21 @@ class Consumer(SessionListener, ABC):
             session.call_threadsafe(self._collect)
 
     def _collect(self) -> None:
+        for outcomes in self._runner.collect():
+            self._settle_job(outcomes)
+
+        self._dispatch()
+        self._report_progress()
+        if self._stop_condition.is_met:
+            self.drain()
+
+        if self._acks.is_due or not self._runner.in_flight:
+            self._acks.flush()
+
+    def _settle_job(self, outcomes: list[Outcome]) -> None:
+        """Settle the messages of one handler call, or split a batch that has failed as a whole."""
         failed_batch = []
-        for outcome in self._runner.collect():
+        for outcome in outcomes:
             has_batch_failed = outcome.failure and outcome.failure.is_shared
             if has_batch_failed and self._must_settle(outcome.delivery):
                 failed_batch.append(outcome)
@@ -349,14 +362,6 @@ class Consumer(SessionListener, ABC):
 
         if failed_batch:
             self._split(failed_batch)
-
-        self._dispatch()
-        self._report_progress()
-        if self._stop_condition.is_met:
-            self.drain()
-
-        if self._acks.is_due or not self._runner.in_flight:
-            self._acks.flush()
 
     def _must_settle(self, delivery: Delivery) -> bool:
         """Return True unless the delivery's session has ended, or `hand_over` gave it back."""

@@ -9,9 +9,11 @@ from pika import BasicProperties, spec
 
 from rabbitmq_workers import Message, Reject, Retry
 from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.options import QueueOptions, resolve
 from rabbitmq_workers.testing import Consumed
 from tests.rabbitmq_workers.fake_queue import consume
+from tests.support.waiting import wait_until
 
 ROWS = [str(number) for number in range(50)]
 
@@ -81,6 +83,21 @@ def test_outage_costs_a_batch_three_single_calls_and_its_last_attempt_runs_alone
 def test_three_bad_rows_at_the_front_do_not_hold_up_the_rest_twice() -> None:
     consumed, _ = store(["0", "1", "2"], ValueError(), retries=5)
     assert max(len(result.attempts) for result in consumed.results if result.acked) == 2
+
+
+def test_batches_that_fail_at_the_same_time_are_each_split(monkeypatch: pytest.MonkeyPatch) -> None:
+    collect = Runner.collect
+
+    def collect_when_all_have_finished(runner: Runner) -> object:
+        wait_until(lambda: len(runner._finished) == len(runner._jobs), every_s=0.001)
+        return collect(runner)
+
+    monkeypatch.setattr(Runner, "collect", collect_when_all_have_finished)
+
+    consumed, calls = store(["0", "1", "2", "49"], ValueError(), batch=25, retries=2)
+
+    assert calls[:2] == [(1, ROWS[:25]), (1, ROWS[25:])]
+    assert [len(result.attempts) for result in consumed.results[25:49]] == [1] * 24
 
 
 def test_batch_that_raises_retry_is_not_split() -> None:

@@ -139,16 +139,16 @@ class Runner(ABC):
             taken += job
         return taken
 
-    def collect(self) -> list[Outcome]:
-        """Remove and return the finished outcomes."""
+    def collect(self) -> list[list[Outcome]]:
+        """Remove the finished jobs, and return the outcomes of each."""
         self._announced = False  # Reset first, so that no new outcome goes unannounced.
 
-        collected: list[Outcome] = []
+        collected: list[list[Outcome]] = []
         while self._finished:
             job, outcomes = self._finished.popleft()
             if self._jobs.get(id(job)) is job:  # Ignore the late outcome of an abandoned job.
                 self._forget(job)
-                collected += outcomes
+                collected.append(outcomes)
         return collected
 
     def tick(self) -> None:

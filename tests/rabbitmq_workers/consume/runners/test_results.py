@@ -37,7 +37,8 @@ def outcomes(handler: Callable[[Any], object], given: Message | list[Message]) -
     ):
         runner.start(lambda: None)
         runner.submit(job)
-        return wait_until(runner.collect, every_s=0.001)
+        [of_job] = wait_until(runner.collect, every_s=0.001)
+        return of_job
 
 
 def results(handler: Callable[[Any], object], given: Message | list[Message]) -> list[Result]:

@@ -47,7 +47,8 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
         assert begun.wait(60)
         assert (runner.remove_unstarted(), runner.in_flight) == (others, 1)
         go_on.set()
-        assert [each.delivery for each in wait_until(runner.collect)] == [first]
+        [[outcome]] = wait_until(runner.collect)
+        assert outcome.delivery == first
 
 
 def find_problem(runner: Runner) -> str | None:
