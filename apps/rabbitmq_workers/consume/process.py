@@ -16,6 +16,7 @@ from rabbitmq_workers.app import App
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.ordered_batches import OrderedBatchConsumer
 from rabbitmq_workers.consume.restart import RestartPlan, RestartState, restart
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
@@ -217,7 +218,12 @@ class ConsumerProcess:
 
 def consumer_class(spec: ConsumerSpec) -> type[Consumer]:
     """Return the kind of consumer that a queue needs."""
-    return SingleActiveConsumer if spec.options["single_active_consumer"] else CompetingConsumer
+    options = spec.options
+    if not options["single_active_consumer"]:
+        return CompetingConsumer
+    if options["batch"] > 1 and options["concurrency"] == 1:
+        return OrderedBatchConsumer
+    return SingleActiveConsumer
 
 
 def _start(supervisor: ConnectionSupervisor) -> Future[Exit]:

@@ -65,6 +65,10 @@ class RetryScheduler:
     def __init__(
         self, queue: str, acks: Acks, sender: Sender, keeps_order: bool, runs_may_overlap: bool
     ) -> None:
+        self.keep_in_place: Callable[[Delivery, ScheduledAttempt], None] = partial(
+            self._wait, may_copy=False
+        )
+        """How a retry waits with `keeps_order`. `OrderedBatchConsumer` replaces this function."""
         self._runs_may_overlap = runs_may_overlap
         self._keeps_order = keeps_order
         self._queue = queue
@@ -127,7 +131,7 @@ class RetryScheduler:
         publisher can set the due-time header, and must not be able to block the queue with it.
         """
         if self._keeps_order and self._attempts.get(identity(delivery.as_received())) == attempt:
-            self._wait(delivery, attempt, may_copy=False)
+            self.keep_in_place(delivery, attempt)
         else:
             self._copy_to_delay_queue(delivery, attempt)
 

@@ -189,6 +189,10 @@ class MemoryConsumer:
             [alone] = self._call([split.take()], caller)
             split.count(alone.result)
             outcomes += [alone, *split.give_up()]
+
+            if self._keeps_order and alone.failure and not is_final(alone, policy):
+                rest = [split.take() for _ in range(len(split.waiting))]
+                self.ready.extendleft(reversed(rest))  # They wait behind this message's retry.
         return outcomes
 
     def _call(self, batch: list[Delivery], caller: Caller) -> list[Outcome]:

@@ -241,6 +241,23 @@ def test_batches_are_filled_to_batch_size(run: Callable[..., Consumed]) -> None:
     assert len(consumed.acked) == 7
 
 
+@pytest.mark.parametrize("run", [deliver, consume])
+def test_rest_of_a_rejected_batch_waits_for_a_retry_to_keep_its_order(
+    run: Callable[..., Consumed],
+) -> None:
+    stored: list[str] = []
+
+    def store(bodies: list[str], messages: list[Message]) -> None:
+        if "reject" in bodies:
+            raise Reject("no")
+        if "flaky" in bodies and messages[0].attempt == 1:
+            raise ConnectionError
+        stored.extend(bodies)
+
+    run(store, ["reject", "flaky", "third", "fourth"], batch=4, single_active_consumer=True)
+    assert stored == ["flaky", "third", "fourth"]
+
+
 @pytest.mark.parametrize("prefetch", [1, 2])  # At 1, "a" is acked before "b" is delivered.
 def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: int) -> None:
     consumed = consume(handle, ["a", "b"], lose_connection_after=2, prefetch=prefetch)
