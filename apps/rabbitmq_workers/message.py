@@ -79,7 +79,7 @@ class Message:
         """1 for the first attempt, 2 for the first retry. Crashes and shutdowns don't count."""
         self.is_last_attempt: bool = is_last_attempt
         """True if a failure now makes the message a dead letter. In a batch of several messages
-        it is always False, because each message of a failed batch runs again alone."""
+        it is always False, because a message runs alone before it becomes a dead letter."""
         self.redelivered: bool = redelivered
         """True if the broker may have delivered the message before."""
         self.exchange: str = ""

@@ -85,7 +85,8 @@ class ConsumerOptions(HandlerOptions, total=False):
 
     prefetch: Annotated[int, Field(ge=1, le=LARGEST_PREFETCH)]
     """How many unacknowledged messages the worker holds for a queue. Default: 4 x concurrency, or
-    2 x concurrency x batch for batches. Setting a timeout of over 5 minutes lowers the default."""
+    2 x concurrency x batch for batches. With a single active consumer, it is concurrency x batch.
+    Setting a timeout of over 5 minutes lowers the default."""
 
     batch: Annotated[int, Field(ge=1)]
     """The most messages in one batch, for a handler that takes a list. Default: 50, or half of the

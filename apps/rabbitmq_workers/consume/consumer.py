@@ -172,7 +172,7 @@ class Consumer(SessionListener, ABC):
     def _accept(self, delivery: Delivery) -> None:
         # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
         # dead-letter its whole batch.
-        if delivery.attempt > 1 and not delivery.runs_alone:
+        if delivery.attempt > 1:
             policy = self._dispatcher.policy(self._dispatcher.find_name(delivery.message))
             delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
 

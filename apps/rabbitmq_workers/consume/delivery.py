@@ -31,11 +31,18 @@ class Delivery(NamedTuple):
     message: Message
     runs_alone: bool = False
     """True if it must not share a batch."""
+    first_tag: int = 0
+    """The message's first tag in this session, if `OrderedBatchConsumer` has nacked it since."""
 
     @property
     def tag(self) -> int:
         """The delivery tag, which is valid only in its session."""
         return int(self.method.delivery_tag)
+
+    @property
+    def place(self) -> int:
+        """A number that sorts a session's deliveries in their queue's original order."""
+        return self.first_tag or self.tag
 
     def as_received(self) -> Message:
         """Return the message without the handler's changes."""

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from time import monotonic, time
 
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.backlog import StopCondition
+from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.consume.delivery import Delivery, identity
 from rabbitmq_workers.consume.retries import Split
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
-from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -22,9 +23,12 @@ RETURN_SECONDS = 5.0
 class OrderedBatchConsumer(SingleActiveConsumer):
     """Starts no batch while a message waits for its retry.
 
-    Failed messages may not fill the prefetch, so later ones keep arriving. They all wait in the
-    backlog. Once the retry is due, they are all nacked in order. That restarts their consumer
-    timeout, and a quorum queue then has them in the right order for the next worker too.
+    A failed batch may not fill the prefetch, so later messages keep arriving. A retry therefore
+    takes three steps, during which nothing runs:
+
+    1. `_hold`: the failed messages wait in the backlog until they are all due.
+    2. `_nack`: they go back to the broker, which restarts their consumer timeout.
+    3. `_restore_order`: they have come back, and move ahead of the later messages.
     """
 
     def __init__(
@@ -37,98 +41,103 @@ class OrderedBatchConsumer(SingleActiveConsumer):
     ) -> None:
         super().__init__(settings, runner, metrics, sender, stop_condition)
         self.scheduler.keep_in_place = self._hold
-        self._retry_at: float | None = None
-        """When all the retries in the backlog are due, in seconds since 1970."""
-        self._return_deadline: float | None = None
-        """When the wait for the nacked messages ends, on the monotonic clock."""
-        self._nacked: dict[str, list[int]] = {}
-        """The next attempt of each nacked message that hasn't come back, by identity."""
-        self._returned: set[int] = set()
-        """The new tags of the nacked messages that have come back."""
+        self._due_at: dict[int, float] = {}
+        """When each failed message in the backlog is due, by tag."""
+        self._nacked: Nacked | None = None
 
     def end(self) -> None:
-        """Stop waiting: the broker redelivers everything in order."""
+        """Stop waiting: the broker redelivers everything."""
         super().end()
-        self._stop_waiting()
+        self._due_at.clear()
+        self._nacked = None
 
     def _accept(self, delivery: Delivery) -> None:
-        if self._nacked and delivery.message.redelivered:
-            delivery = self._take_back(delivery)
-
-        # A message without a handler fails by itself, so the rest of its batch would overtake it.
-        if self._dispatcher.find_name(delivery.message) == NO_HANDLER:
-            delivery = delivery._replace(runs_alone=True)
-        super()._accept(delivery)
+        super()._accept(self._nacked.take_back(delivery) if self._nacked else delivery)
 
     def _reserve(self, wanted: int) -> int:
         """Allow one job at a time. A job that waited in the runner could overtake a failure."""
         return super()._reserve(0 if self._runner.in_flight else wanted)
 
     def _dispatch(self) -> None:
-        if self._retry_at is not None:
-            if time() >= self._retry_at and not self._runner.in_flight:
-                self._nack_backlog()
-            return
+        if self._due_at and time() >= max(self._due_at.values()) and not self._runner.in_flight:
+            self._nack(self._due_at)
+            self._due_at.clear()
+        elif self._nacked and self._nacked.is_over:
+            self._restore_order(self._nacked)
 
-        if self._return_deadline is not None:
-            if self._nacked and monotonic() < self._return_deadline:
-                return
-            self._return_deadline = None
-            self._nacked.clear()
-            self._sort_backlog()
-
-        super()._dispatch()
+        if not (self._due_at or self._nacked):
+            super()._dispatch()
 
     def _advance(self, split: Split) -> None:
-        if self._retry_at is not None:  # The message that has just run alone waits for its retry.
+        """If a message that ran alone awaits a retry, the rest wait behind it, without failing."""
+        if self._due_at:
             while split.waiting:
                 self._backlog.add(split.take())
         super()._advance(split)
 
     def _hold(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
-        """Make a failed message, and the whole backlog with it, wait until its retry is due."""
         if self._draining:
             self._requeue([delivery])
             return
 
         self._backlog.add(delivery._replace(attempt=attempt.number))
-        self._retry_at = max(self._retry_at or 0.0, attempt.due_at)
+        self._due_at[delivery.tag] = attempt.due_at
 
-    def _nack_backlog(self) -> None:
-        self._sort_backlog()
-        deliveries = self._backlog.clear()
-        self._acks.requeue(deliveries)
+    def _nack(self, tags: Container[int]) -> None:
+        """Give these messages of the backlog back to the broker, in their original order."""
+        nacked = []
+        for delivery in self._empty_backlog():
+            if delivery.tag in tags:
+                nacked.append(delivery)
+            else:
+                self._backlog.add(delivery)
 
-        self._stop_waiting()
-        self._return_deadline = monotonic() + RETURN_SECONDS
+        self._acks.requeue(nacked)
+        self._nacked = Nacked(nacked)
+
+    def _restore_order(self, nacked: Nacked) -> None:
+        deliveries = self._empty_backlog()
         for delivery in deliveries:
-            self._nacked.setdefault(identity(delivery.as_received()), []).append(delivery.attempt)
+            self._backlog.add(delivery)
+        self._nacked = None
 
-    def _take_back(self, delivery: Delivery) -> Delivery:
-        """If this is a nacked message, record its return and restore its attempt.
+        # If this worker ends, a quorum queue redelivers in the order of the latest deliveries. So
+        # if later messages came first, have everything delivered again, unless nacks would count.
+        if len(deliveries) > nacked.count and self._acks.last_session.version >= FREE_NACKS_SINCE:
+            self._nack({delivery.tag for delivery in deliveries})
 
-        The scheduler remembers only one attempt for all equal messages that have no id.
+    def _empty_backlog(self) -> list[Delivery]:
+        """Remove the messages from the backlog, and return them in their original order."""
+        return sorted(self._backlog.clear(), key=lambda delivery: delivery.place)
+
+
+class Nacked:
+    """Nacked messages, which the broker is about to deliver again with new tags."""
+
+    def __init__(self, deliveries: list[Delivery]) -> None:
+        self.count = len(deliveries)
+        self._deadline = monotonic() + RETURN_SECONDS
+        self._missing: dict[str, list[Delivery]] = {}
+        for delivery in deliveries:
+            self._missing.setdefault(identity(delivery.as_received()), []).append(delivery)
+
+    @property
+    def is_over(self) -> bool:
+        """True once all the messages have come back, or have had RETURN_SECONDS to do so."""
+        return not self._missing or monotonic() >= self._deadline
+
+    def take_back(self, delivery: Delivery) -> Delivery:
+        """Return the delivery, with its earlier place and attempt if it is one of these messages.
+
+        The scheduler can't supply the attempt: it has just one for equal messages without ids.
         """
         key = identity(delivery.message)
-        if key not in self._nacked:
+        if not delivery.message.redelivered or key not in self._missing:
             return delivery
 
-        attempt = delivery.message.attempt = self._nacked[key].pop(0)
-        if not self._nacked[key]:
-            del self._nacked[key]
-        self._returned.add(delivery.tag)
-        return delivery._replace(attempt=attempt)
+        earlier = self._missing[key].pop(0)
+        if not self._missing[key]:
+            del self._missing[key]
 
-    def _stop_waiting(self) -> None:
-        self._retry_at = self._return_deadline = None
-        self._nacked.clear()
-        self._returned.clear()
-
-    def _sort_backlog(self) -> None:
-        """Restore the queue's order. A new message can arrive before the nacked ones are back."""
-
-        def place(delivery: Delivery) -> tuple[bool, int]:
-            return delivery.tag not in self._returned, delivery.tag
-
-        for delivery in sorted(self._backlog.clear(), key=place):
-            self._backlog.add(delivery)
+        delivery.message.attempt = earlier.attempt
+        return delivery._replace(attempt=earlier.attempt, first_tag=earlier.place)

@@ -200,11 +200,13 @@ class MemoryConsumer:
         if taken:
             failures = failures | caller.call(invocation, taken, self._is_async)
 
+        errors = (failure.error for failure in failures.values())
+        for error in {error for error in errors if isinstance(error, UnknownTypeError)}:
+            error.add_note(IMPORT_FIRST)
+
         # Report the error even if a retry succeeds. That success may hide a bug, such as a failed
         # attempt that has marked the work as done.
         for message, failure in failures.items():
-            if isinstance(failure.error, UnknownTypeError):
-                failure.error.add_note(IMPORT_FIRST)
             if failure.error and not _is_intended(failure.error):
                 note = f"This failed attempt {message.attempt} of a message in {self._queue!r}."
                 caller.raise_later(failure.error, note)

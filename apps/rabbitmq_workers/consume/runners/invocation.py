@@ -19,6 +19,7 @@ from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finis
 from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
+from rabbitmq_workers.errors import Reject
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import DEFAULT_TIMEOUT
@@ -46,6 +47,7 @@ class Dispatcher:
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self._table = spec.create_table()
+        self._keeps_order = spec.options["single_active_consumer"]
         self.invocations = {
             handler.name: Invocation(settings, spec.queue, handler, loop)
             for handler in self._table.handlers
@@ -73,6 +75,9 @@ class Dispatcher:
             if handler := self._table.find(message):
                 invocation = self.invocations[handler.name]
                 taken.append(message)
+            elif self._keeps_order:  # The rest of the batch must not overtake this message.
+                refused = self._unclaimed.report(messages, self._table.explain(message))
+                return Route(invocation, [], refused)
             else:
                 refused |= self._unclaimed.report([message], self._table.explain(message))
         return Route(invocation, taken, refused)
@@ -109,6 +114,7 @@ class Invocation:
         self._signature = spec.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
+        self._keeps_order = spec.options["single_active_consumer"]
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._loop = loop
         self._spans = Spans(queue) if settings.trace else None
@@ -181,7 +187,10 @@ class Invocation:
         return sentry.own_scope() if "sentry_sdk" in sys.modules else NO_OP
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
-        """Decode the bodies. An invalid body fails only its own message, not the whole batch."""
+        """Decode the bodies.
+
+        An invalid body fails only its own message, unless the batch must not overtake its retry.
+        """
         # Check this just before the call, since the message may have waited in this worker.
         if self._is_periodic and is_stale(messages[0]):
             return Call([], []), self.reporter.report_skipped(messages[0])
@@ -196,6 +205,8 @@ class Invocation:
             try:
                 call.payloads.append(decode(message))
             except BaseException as error:  # A validator may raise anything.
+                if self._keeps_order and not isinstance(error, Reject):
+                    return Call([], []), self.reporter.report(messages, error)
                 failures |= self.reporter.report([message], error)
             else:
                 call.messages.append(message)
