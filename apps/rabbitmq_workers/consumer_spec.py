@@ -84,10 +84,13 @@ class ConsumerSpec:
             )
 
         options = resolve(worker, self.options, entry)
+        options.setdefault("concurrency", self._default_concurrency(options))
+
         resolved = []
         for handler in self.handlers:
             own = resolve(worker, handler.options, entry)
             own["single_active_consumer"] = options["single_active_consumer"]
+            own["concurrency"] = options["concurrency"]
             if handler.is_periodic:
                 own["timeout"] = own["timeout"] or DEFAULT_TIMEOUT
             resolved.append(handler.with_options(own))
@@ -96,7 +99,6 @@ class ConsumerSpec:
         if not self.takes_batches:
             options["batch"] = 1  # MQ_BATCH applies only to queues with a batch handler.
         options.setdefault("batch", default_batch(options))
-        options.setdefault("concurrency", self._default_concurrency(options))
         options.setdefault("prefetch", default_prefetch(options, spec.longest_timeout))
 
         # A dead letter that went straight to its queue would miss the exchange's other queues.

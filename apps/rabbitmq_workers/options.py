@@ -204,6 +204,11 @@ def check_conflicts(queue: str, options: QueueOptions) -> None:
         )
 
 
+def is_ordered(options: QueueOptions) -> bool:
+    """Return True if no message of the queue may overtake another."""
+    return options["single_active_consumer"] and options["concurrency"] == 1
+
+
 def default_batch(options: QueueOptions) -> int:
     """Return a batch size that lets the next batch arrive while one runs."""
     prefetch = options.get("prefetch", LARGEST_PREFETCH)

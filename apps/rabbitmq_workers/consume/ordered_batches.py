@@ -16,8 +16,11 @@ from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
-RETURN_SECONDS = 5.0
-"""How long to wait for nacked messages. One that has expired, for example, never comes back."""
+RETURN_SECONDS = 30.0
+"""How long to wait for nacked messages, which is enough for a queue to elect a new leader.
+
+A message that has expired, for example, never comes back.
+"""
 
 
 class OrderedBatchConsumer(SingleActiveConsumer):

@@ -19,6 +19,7 @@ from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry, UnknownTypeError
 from rabbitmq_workers.message import Message, Result
+from rabbitmq_workers.options import is_ordered
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.testing.caller import Caller
 from rabbitmq_workers.testing.capture import as_delivered, as_received
@@ -124,6 +125,7 @@ class MemoryConsumer:
         self._queue = consumer.queue
         self._is_async = consumer.is_async
         self._keeps_order = consumer.options["single_active_consumer"]
+        self._is_ordered = is_ordered(consumer.options)
         self._batch = consumer.options["batch"]
         self._dead_letter_route = consumer.dead_letter_route
         self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
@@ -190,7 +192,8 @@ class MemoryConsumer:
             split.count(alone.result)
             outcomes += [alone, *split.give_up()]
 
-            if self._keeps_order and alone.failure and not is_final(alone, policy):
+            policy = self._dispatcher.policy(alone.handler)
+            if self._is_ordered and alone.failure and not is_final(alone, policy):
                 rest = [split.take() for _ in range(len(split.waiting))]
                 self.ready.extendleft(reversed(rest))  # They wait behind this message's retry.
         return outcomes
@@ -200,13 +203,11 @@ class MemoryConsumer:
         if taken:
             failures = failures | caller.call(invocation, taken, self._is_async)
 
-        errors = (failure.error for failure in failures.values())
-        for error in {error for error in errors if isinstance(error, UnknownTypeError)}:
-            error.add_note(IMPORT_FIRST)
-
         # Report the error even if a retry succeeds. That success may hide a bug, such as a failed
         # attempt that has marked the work as done.
         for message, failure in failures.items():
+            if isinstance(failure.error, UnknownTypeError):
+                failure.error.add_note(IMPORT_FIRST)
             if failure.error and not _is_intended(failure.error):
                 note = f"This failed attempt {message.attempt} of a message in {self._queue!r}."
                 caller.raise_later(failure.error, note)

@@ -34,6 +34,10 @@ app = App()
 def store(prices: list[Price]) -> None:
     say("stored", cents=[price.cents for price in prices])
 """
+SHORT_WAIT = """
+from rabbitmq_workers.consume import ordered_batches
+ordered_batches.RETURN_SECONDS = 0.2
+"""
 
 
 @pytest.fixture(params=["classic", "quorum"])
@@ -110,16 +114,19 @@ def test_message_that_waited_does_not_inherit_the_attempts_of_an_equal_one(
     assert attempts == [[1], [2], [1], [2]]
 
 
-@pytest.mark.parametrize(("body", "kind"), [(b'{"cents": 2}', "Stock"), (b'{"euros": 2}', "Price")])
+@pytest.mark.parametrize(
+    ("body", "kind", "pool"),
+    [(b'{"cents": 2}', "Stock", "threads"), (b'{"euros": 2}', "Price", "processes")],
+)
 def test_unknown_type_or_wrong_field_holds_up_the_rest_of_its_batch(
-    shop: AppHarness, body: bytes, kind: str
+    shop: AppHarness, body: bytes, kind: str, pool: str
 ) -> None:
     declare(shop.first, "quorum")
     shop.first.publish(b'{"cents": 1}', properties=BasicProperties(type="Price"))
     shop.first.publish(body, properties=BasicProperties(type=kind))
     shop.first.publish(b'{"cents": 3}', properties=BasicProperties(type="Price"))
 
-    worker = shop.run(PRICES, batch=3, batch_wait=1)
+    worker = shop.run(PRICES, batch=3, batch_wait=1, pool=pool)
 
     worker.until(lambda: worker.find("dead_lettered") and worker.find("stored"), "a dead letter")
     worker.until(lambda: 3 in worker.find("stored")[-1]["cents"], "the last price")
@@ -167,17 +174,17 @@ def test_waiting_behind_a_retry_does_not_use_up_the_delivery_limit_of_an_old_bro
         assert wait_for_handled([worker], 1) == ["good"]
 
 
-@pytest.mark.slow
-def test_retry_that_has_expired_does_not_block_the_queue(ordered: WorkerHarness) -> None:
-    worker = start(ordered, backoff=1.5)
+def test_retry_that_has_expired_does_not_block_the_queue(shop: AppHarness) -> None:
+    declare(shop.first, "quorum")
+    worker = shop.run(PRICES + SHORT_WAIT, backoff=1.5)
     worker.until(lambda: worker.ask("/readyz")[0] == 200, "a subscription")
-    ordered.publish(b"bad", properties=BasicProperties(expiration="1000"))
+    shop.first.publish(b"{}", properties=BasicProperties(type="Price", expiration="1000"))
     worker.wait_for("failed")
 
-    ordered.publish(b"good")
+    shop.first.publish(b'{"cents": 1}', properties=BasicProperties(type="Price"))
 
-    assert wait_for_handled([worker], 1) == ["good"]
-    wait_until(lambda: ordered.dead_letters == 1)
+    worker.wait_for("stored", cents=[1])
+    wait_until(lambda: shop.first.dead_letters == 1)
 
 
 @pytest.mark.parametrize("backoff", [0, "0.2,0.01"])

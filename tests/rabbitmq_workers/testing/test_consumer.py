@@ -258,6 +258,29 @@ def test_rest_of_a_rejected_batch_waits_for_a_retry_to_keep_its_order(
     assert stored == ["flaky", "third", "fourth"]
 
 
+@dataclass
+class Price:
+    cents: int
+
+
+@pytest.mark.parametrize("run", [deliver, consume])
+@pytest.mark.parametrize(("concurrency", "calls"), [(1, [[1], [3]]), (2, [[1, 3]])])
+def test_wrong_field_costs_the_rest_of_a_single_active_batch_no_retry(
+    run: Callable[..., Consumed], concurrency: int, calls: list[list[int]]
+) -> None:
+    stored = []
+
+    def store(prices: list[Price]) -> None:
+        stored.append([price.cents for price in prices])
+
+    bodies = [{"cents": 1}, {"euros": 2}, {"cents": 3}]
+    options = {"batch": 3, "retries": 2, "concurrency": concurrency}
+    consumed = run(store, bodies, single_active_consumer=True, **options)
+
+    assert stored == calls
+    assert [len(history.attempts) for history in consumed.results] == [1, 3, 1]
+
+
 @pytest.mark.parametrize("prefetch", [1, 2])  # At 1, "a" is acked before "b" is delivered.
 def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: int) -> None:
     consumed = consume(handle, ["a", "b"], lose_connection_after=2, prefetch=prefetch)

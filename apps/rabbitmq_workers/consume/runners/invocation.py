@@ -22,7 +22,7 @@ from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.errors import Reject
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.options import DEFAULT_TIMEOUT
+from rabbitmq_workers.options import DEFAULT_TIMEOUT, is_ordered
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
@@ -47,7 +47,7 @@ class Dispatcher:
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self._table = spec.create_table()
-        self._keeps_order = spec.options["single_active_consumer"]
+        self._is_ordered = is_ordered(spec.options)
         self.invocations = {
             handler.name: Invocation(settings, spec.queue, handler, loop)
             for handler in self._table.handlers
@@ -75,9 +75,8 @@ class Dispatcher:
             if handler := self._table.find(message):
                 invocation = self.invocations[handler.name]
                 taken.append(message)
-            elif self._keeps_order:  # The rest of the batch must not overtake this message.
-                refused = self._unclaimed.report(messages, self._table.explain(message))
-                return Route(invocation, [], refused)
+            elif self._is_ordered and len(messages) > 1:
+                return Route(invocation, [], _run_each_alone(self._unclaimed, messages))
             else:
                 refused |= self._unclaimed.report([message], self._table.explain(message))
         return Route(invocation, taken, refused)
@@ -114,7 +113,7 @@ class Invocation:
         self._signature = spec.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
-        self._keeps_order = spec.options["single_active_consumer"]
+        self._is_ordered = is_ordered(spec.options)
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._loop = loop
         self._spans = Spans(queue) if settings.trace else None
@@ -187,10 +186,7 @@ class Invocation:
         return sentry.own_scope() if "sentry_sdk" in sys.modules else NO_OP
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
-        """Decode the bodies.
-
-        An invalid body fails only its own message, unless the batch must not overtake its retry.
-        """
+        """Decode the bodies. An invalid body fails only its own message, not the whole batch."""
         # Check this just before the call, since the message may have waited in this worker.
         if self._is_periodic and is_stale(messages[0]):
             return Call([], []), self.reporter.report_skipped(messages[0])
@@ -205,8 +201,8 @@ class Invocation:
             try:
                 call.payloads.append(decode(message))
             except BaseException as error:  # A validator may raise anything.
-                if self._keeps_order and not isinstance(error, Reject):
-                    return Call([], []), self.reporter.report(messages, error)
+                if self._is_ordered and len(messages) > 1 and not isinstance(error, Reject):
+                    return Call([], []), _run_each_alone(self.reporter, messages)
                 failures |= self.reporter.report([message], error)
             else:
                 call.messages.append(message)
@@ -273,3 +269,12 @@ class _ErrorGuard:
         """Raise the handler's exception, if there was one."""
         if self._error is not None:
             raise self._error
+
+
+def _run_each_alone(reporter: Reporter, batch: list[Message]) -> Failures:
+    """Keep an ordered batch from overtaking one of its messages that the handler can't take.
+
+    The messages of a rejected batch run alone, in order, and at no cost to their retries.
+    """
+    reason = "The handler can't take a message of this batch, so each message runs alone."
+    return reporter.report(batch, Reject(reason))
