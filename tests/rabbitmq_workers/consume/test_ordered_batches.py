@@ -12,7 +12,7 @@ import pytest
 from pika import BasicProperties
 
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
-from tests.rabbitmq_workers.consume.test_single_active import calls, declare
+from tests.rabbitmq_workers.consume.test_single_active import declare
 from tests.support.broker import OldBroker
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
@@ -51,11 +51,11 @@ def start(harness: WorkerHarness, **variables: Any) -> WorkerProcess:
     return harness.start("run", handler="scripted:handle_batch", **options)
 
 
-def wait_for_handled(workers: list[WorkerProcess], count: int) -> list[str]:
+def wait_for_handled(worker: WorkerProcess, count: int) -> list[str]:
     """Wait until the calls that succeeded have had this many bodies, and return those in order."""
 
     def handled() -> list[str]:
-        return [body for call in calls(workers) if call.get("handled") for body in call["bodies"]]
+        return [body for call in worker.find("finished", handled=True) for body in call["bodies"]]
 
     wait_until(lambda: len(handled()) >= count)
     return handled()
@@ -72,7 +72,7 @@ def test_later_messages_wait_for_the_retry_of_a_partial_batch(ordered: WorkerHar
 
     ordered.publish(b"later-1", b"later-2")
 
-    assert wait_for_handled([worker], 4) == ["first", "flaky", "later-1", "later-2"]
+    assert wait_for_handled(worker, 4) == ["first", "flaky", "later-1", "later-2"]
 
 
 def test_later_messages_wait_for_a_retry_after_a_cut_connection(ordered: WorkerHarness) -> None:
@@ -84,32 +84,32 @@ def test_later_messages_wait_for_a_retry_after_a_cut_connection(ordered: WorkerH
         proxy.cut()
         ordered.publish(b"second")
 
-        wait_until(lambda: "second" in wait_for_handled([worker], 2))  # A cut may cause a repeat.
-        assert wait_for_handled([worker], 2)[0] == "flaky"
+        wait_until(lambda: "second" in wait_for_handled(worker, 2))  # A cut may cause a repeat.
+        assert wait_for_handled(worker, 2)[0] == "flaky"
 
 
-def test_rest_of_a_rejected_batch_waits_for_a_message_that_fails_alone(
+def test_rest_of_a_rejected_batch_waits_for_the_retry_of_a_message_that_fails_alone(
     ordered: WorkerHarness,
 ) -> None:
     ordered.publish(b"reject", b"flaky", b"third")
 
     worker = start(ordered, batch=3, batch_wait=1, backoff=0.2)
 
-    assert wait_for_handled([worker], 2) == ["flaky", "third"]
+    assert wait_for_handled(worker, 2) == ["flaky", "third"]
 
 
-def test_message_that_waited_does_not_inherit_the_attempts_of_an_equal_one(
+def test_message_without_an_id_that_waited_behind_a_retry_starts_at_attempt_1(
     ordered: WorkerHarness,
 ) -> None:
     ordered.publish(b"flaky")
     worker = start(ordered, retries=1, backoff=0.5)
-    wait_for_handled([worker], 1)
+    wait_for_handled(worker, 1)
     ordered.publish(b"flaky other")
     worker.until(lambda: worker.metric("retried_total") == 2, "the second retry")
 
     ordered.publish(b"flaky")
 
-    assert wait_for_handled([worker], 3) == ["flaky", "flaky other", "flaky"]
+    assert wait_for_handled(worker, 3) == ["flaky", "flaky other", "flaky"]
     attempts = [call["attempts"] for call in worker.find("started", bodies=["flaky"])]
     assert attempts == [[1], [2], [1], [2]]
 
@@ -171,7 +171,7 @@ def test_waiting_behind_a_retry_does_not_use_up_the_delivery_limit_of_an_old_bro
         old.publish(b"bad 2", b"good")
 
         worker.until(lambda: len(worker.find("dead_lettered")) == 2, "both dead letters")
-        assert wait_for_handled([worker], 1) == ["good"]
+        assert wait_for_handled(worker, 1) == ["good"]
 
 
 def test_retry_that_has_expired_does_not_block_the_queue(shop: AppHarness) -> None:
@@ -203,4 +203,4 @@ def test_steady_stream_with_failures_keeps_its_order(
             sleep(random.uniform(0, 0.004))
 
     good = [body for body in bodies if body.startswith(("good", "flaky"))]
-    assert wait_for_handled([worker], len(good)) == good
+    assert wait_for_handled(worker, len(good)) == good

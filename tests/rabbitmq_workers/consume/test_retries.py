@@ -85,7 +85,9 @@ def test_three_bad_rows_at_the_front_do_not_hold_up_the_rest_twice() -> None:
     assert max(len(result.attempts) for result in consumed.results if result.acked) == 2
 
 
-def test_batches_that_fail_at_the_same_time_are_each_split(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_bad_rows_cost_no_retry_to_another_batch_that_fails_at_the_same_time(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     collect = Runner.collect
 
     def collect_when_all_have_finished(runner: Runner) -> object:
