@@ -1,13 +1,12 @@
-# You need only Python 3.11+ and make. Each target sets up the rest.
-# Prefer the system's Python: distributions optimize their builds, and pyenv's takes 1.7 times as long.
-NEW_ENOUGH := -c 'import sys; assert sys.version_info >= (3, 11)'
-PYTHON ?= $(shell { /usr/bin/python3 $(NEW_ENOUGH) && /usr/bin/python3 -c 'import ensurepip'; } 2>/dev/null && echo /usr/bin/python3 || echo python3)
+# You need only Python 3.15 and make. Each target sets up the rest.
+NEW_ENOUGH := -c 'import sys; assert sys.version_info >= (3, 15)'
+PYTHON ?= $(shell python3 $(NEW_ENOUGH) 2>/dev/null && echo python3 || echo python3.15)
 BIN := .venv/bin
 # The tests start thousands of processes, so let Python cache bytecode.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up load status logs down broker test test-python test-slow test-all test-code test-cluster programs lint lint-shell format docs vendor site
+.PHONY: help up load status logs down broker test test-slow test-all test-code test-cluster programs lint lint-shell format docs vendor site
 .PHONY: coverage drills chaos soak-workers bench
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
@@ -49,7 +48,7 @@ UNPACK_PIP = \
 
 .venv/runtime: pyproject.toml apps/pyproject.toml $(PINS)
 	@$(PYTHON) $(NEW_ENOUGH) 2>/dev/null || { \
-	  echo "expected Python 3.11 or newer, but $(PYTHON) is $$($(PYTHON) --version 2>/dev/null || echo missing); install one, and name it as in: make $(MAKECMDGOALS) PYTHON=python3.13" >&2; \
+	  echo "expected Python 3.15 or newer, but $(PYTHON) is $$($(PYTHON) --version 2>/dev/null || echo missing); install one, and name it as in: make $(MAKECMDGOALS) PYTHON=/path/to/python3.15" >&2; \
 	  exit 2; }
 	@echo "Installing Python packages in .venv"
 	@$(CREATE_VENV)
@@ -177,9 +176,6 @@ vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade
 ##@ Now and then:
 
 test-slow: lint test-code ## lint and every test that needs no cluster (20 to 40 minutes); skips those that lack a privilege
-
-test-python: .venv/ready ## run make test on Python 3.15, in a fresh copy; select another with ARGS=3.12
-	$(BIN)/python -m tests.support.pythons $(ARGS)
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/python -m scripts.docs_site

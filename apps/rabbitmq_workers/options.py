@@ -11,11 +11,10 @@ import os
 from collections.abc import Mapping, Sequence
 from functools import cache
 from math import ceil
-from typing import Annotated, Any, Literal, cast
+from typing import Annotated, Any, Literal, TypedDict, cast
 
 from pydantic import BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError, with_config
 from pydantic_core import ErrorDetails
-from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
 
 from rabbitmq_workers.delays import Duration, to_seconds
 from rabbitmq_workers.errors import ConfigError

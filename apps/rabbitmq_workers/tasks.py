@@ -16,6 +16,7 @@ from typing import (
     NotRequired,
     ParamSpec,
     Protocol,
+    TypedDict,
     TypeVar,
     Unpack,
     get_args,
@@ -24,7 +25,6 @@ from typing import (
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 from pydantic_core import from_json
-from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.amqp.encoding import JSON

@@ -140,7 +140,7 @@ def test_framework_consumes_again_after_the_broker_restarts(
 
 
 def celery(version: str) -> list[str]:
-    return [str(python_with(f"celery~={version}.0", pinned=False)), "-u", "-m", "celery_client"]
+    return [str(python_with(f"celery~={version}.0", pins=None)), "-u", "-m", "celery_client"]
 
 
 @pytest.mark.needs("packages", "rabbitmq-4.3")

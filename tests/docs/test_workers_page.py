@@ -25,6 +25,7 @@ from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import MemoryBroker
+from scripts.vendor import POETRY_CONSTRAINTS
 from tests.docs.conftest import REPOSITORY
 from tests.support import program
 from tests.support.commands import inline_code, shell_lines
@@ -48,7 +49,7 @@ PYPROJECT = """\
 [project]
 name = "shop"
 version = "1"
-requires-python = ">=3.11"
+requires-python = ">=3.15"
 """
 NEEDS_LIBRARY = 'dependencies = ["own-library"]\n'
 # Each project needs own-library, which is only at {url}.
@@ -277,7 +278,11 @@ def test_refused_project_ships_its_library_after_the_export_that_the_error_names
     assert export in shell_lines(section(CODE, "Export from uv, Poetry, PDM or Pipenv"))
 
     server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", index, f"{port}"]
-    command: Words = [python_with("uv", "poetry-plugin-export"), "-m", *export.split()]
+    if export.startswith("poetry"):
+        python = python_with("poetry-plugin-export", pins=POETRY_CONSTRAINTS)
+    else:
+        python = python_with("uv")
+    command: Words = [python, "-m", *export.split()]
     with running(server, port, tmp_path / "server.log"):
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
 

@@ -11,19 +11,19 @@ from devcluster.host.cache import cache_dir, once
 from scripts.vendor import CONSTRAINTS
 
 
-def python_with(*libraries: str, pinned: bool = True, base: str = sys.executable) -> Path:
-    """Return a Python that has these libraries, at the versions in constraints.lock.
+def python_with(*libraries: str, pins: Path | None = CONSTRAINTS) -> Path:
+    """Return a Python that has these libraries, at the versions in the file `pins`.
 
     To pin a new one, add it to the group `elsewhere` in pyproject.toml and run `make vendor`.
-    Turn `pinned` off to get another version. `base` is the interpreter to start from.
+    Pass `pins=None` to get another version.
     """
 
     def install(folder: Path) -> None:
-        run([base, "-m", "venv", "--without-pip", folder])
+        run([sys.executable, "-m", "venv", "--without-pip", folder])
         pip = [sys.executable, "-m", "pip", "--python", str(folder)]
-        constraints = [f"--constraint={CONSTRAINTS}"] if pinned else []
+        constraints = [f"--constraint={pins}"] if pins else []
         run([*pip, "install", "--quiet", *constraints, *libraries])
 
-    inputs = (sys.version, Path(base).resolve(), libraries, CONSTRAINTS.read_text())
+    inputs = (sys.version, libraries, pins and pins.read_text())
     digest = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
     return once(cache_dir() / "environments" / digest, install) / "bin/python"

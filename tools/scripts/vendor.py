@@ -27,16 +27,18 @@ IMAGE_PINS = APPS / "image.lock"
 BUILD_PINS = APPS / "build.lock"
 RELEASE_PINS = REPOSITORY / ".github/release.lock"
 CONSTRAINTS = REPOSITORY / "constraints.lock"
-"""The versions that `make` and the tests install on any system and Python. It has no hashes."""
+"""The versions that `make` and the tests install on any system. It has no hashes."""
+POETRY_CONSTRAINTS = REPOSITORY / "tests/support/poetry-constraints.lock"
+WITHOUT_HASHES = (CONSTRAINTS, POETRY_CONSTRAINTS)
 MUST_MATCH_POD_PINS = (IMAGE_PINS, CONSTRAINTS)
 """These files repeat the versions in PINS, so that pods, the image and the tests all agree."""
 
 VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
 """The code of `workers values`. The archive leaves it out, because no pod runs that command."""
 NOT_NEEDED_IN_PODS = {"packaging", "watchfiles"}
-# Pure Python, or CPython 3.11 to 3.15 on Linux for amd64 and arm64.
+# Pure Python, or CPython 3.15 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(
-    r"py3-none-any|(py3-none|cp3\d+-(abi3|cp31[1-5]))-(many|musl)linux.*_(x86_64|aarch64)"
+    r"py3-none-any|(py3-none|cp3\d+-(abi3|cp315))-(many|musl)linux.*_(x86_64|aarch64)"
 )
 
 
@@ -101,11 +103,12 @@ def pinned_requirements() -> dict[Path, list[str]]:
     """Return the requirements behind each file of pins. PINS is first, since others build on it."""
     workers, tools = (read_toml(folder) for folder in (APPS, REPOSITORY))
     backends = {*workers["build-system"]["requires"], *tools["build-system"]["requires"]}
-    groups = tools["dependency-groups"].values()
+    groups = tools["dependency-groups"]
+    poetry = groups.pop("poetry")
     everything = {
         *workers["project"]["dependencies"],
         *tools["project"]["dependencies"],
-        *(line for group in groups for line in group if isinstance(line, str)),
+        *(line for group in groups.values() for line in group if isinstance(line, str)),
         *backends,
         "editables",  # hatchling asks for it in an editable install
         "pip",
@@ -116,6 +119,7 @@ def pinned_requirements() -> dict[Path, list[str]]:
         BUILD_PINS: sorted(backends),
         RELEASE_PINS: tools["project"]["dependencies"],
         CONSTRAINTS: sorted(everything),
+        POETRY_CONSTRAINTS: poetry,
     }
 
 
@@ -141,7 +145,7 @@ def is_stale(file: Path, requirements: list[str]) -> bool:
 
 def compile_requirements(requirements: str, *options: str | Path) -> str:
     """Return what `uv pip compile` prints. It needs PyPI, or a mirror in UV_DEFAULT_INDEX."""
-    command: list[str | Path] = [UV.path(), "pip", "compile", "-", "--python-version=3.11"]
+    command: list[str | Path] = [UV.path(), "pip", "compile", "-", "--python-version=3.15"]
     return run([*command, "--no-header", "--no-annotate", *options], input=requirements).stdout
 
 
@@ -156,7 +160,7 @@ def resolve_pins(file: Path, requirements: list[str], *, upgrade: bool) -> str:
         output = Path(folder, "pins.txt")  # uv prefers the versions that it finds there.
         if file.exists() and not upgrade:
             output.write_text(file.read_text())
-        if file == CONSTRAINTS:
+        if file in WITHOUT_HASHES:
             return compile_requirements(wanted, "-o", output, "--universal")
         for_pods = ("--python-platform=linux", "--only-binary=:all:")
         return add_hashes(compile_requirements(wanted, "-o", output, *for_pods))

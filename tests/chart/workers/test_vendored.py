@@ -13,7 +13,7 @@ from devcluster import REPOSITORY
 from scripts import vendor
 
 STALE = "a generated file is stale: run `make vendor`"
-WITH_HASHES = [file for file in vendor.pinned_requirements() if file != vendor.CONSTRAINTS]
+WITH_HASHES = [file for file in vendor.pinned_requirements() if file not in vendor.WITHOUT_HASHES]
 each_file = pytest.mark.parametrize("file", vendor.pinned_requirements(), ids=lambda it: it.name)
 
 
@@ -32,8 +32,9 @@ def test_pins_satisfy_the_declared_dependencies(file: Path) -> None:
         assert versions[canonicalize_name(requirement.name)] in requirement.specifier
 
 
-def test_constraints_have_only_names_versions_and_markers() -> None:
-    _, *lines = vendor.CONSTRAINTS.read_text().splitlines()
+@pytest.mark.parametrize("file", vendor.WITHOUT_HASHES, ids=lambda it: it.name)
+def test_constraints_have_only_names_versions_and_markers(file: Path) -> None:
+    _, *lines = file.read_text().splitlines()
     assert lines
     for line in lines:
         assert re.fullmatch(r"[\w-]+==[\w.]+( ; [\w .'<>=!()]+)?", line)
