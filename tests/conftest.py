@@ -1,7 +1,5 @@
 """Shared setup: skips tests whose requirements are missing, orders tests, and starts a broker."""
 
-from __future__ import annotations
-
 import gc
 import os
 import shutil

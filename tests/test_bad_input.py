@@ -1,7 +1,5 @@
 """Bad input gets one clear message and an exit code; no traceback reaches a user."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Broker addresses and TLS files."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """An app: the one description of a service's consumers and the queues that they use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, Unpack, get_args

@@ -1,7 +1,5 @@
 """Finds the app that a command or a test names, and checks the app as a whole."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

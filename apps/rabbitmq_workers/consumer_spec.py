@@ -1,7 +1,5 @@
 """A queue's handlers, and how their options are resolved from decorators, settings and defaults."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 

@@ -11,8 +11,6 @@ Example:
             channel.queue_declare(name, durable=True, arguments=arguments)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import timedelta
 from math import ceil

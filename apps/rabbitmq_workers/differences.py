@@ -4,8 +4,6 @@ A plain value is input for its annotation, which may convert it: a tuple to a li
 model, "7" to 7. A model or a dataclass is already complete, so its fields must arrive as they are.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress

@@ -6,8 +6,6 @@
 4. The rest goes to the handler with `type="*"`, or fails.
 """
 
-from __future__ import annotations
-
 import difflib
 import json
 import re

@@ -1,7 +1,5 @@
 """A backend for `django.tasks`, which needs Django 6. No other module imports this one."""
 
-from __future__ import annotations
-
 import inspect
 import socket
 import traceback

@@ -18,8 +18,6 @@ HandlerTimeout              not an Exception, so handlers don't swallow it
 ```
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from rabbitmq_workers.delays import Duration, seconds_left

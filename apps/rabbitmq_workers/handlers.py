@@ -1,7 +1,5 @@
 """Reads and validates the signatures of handlers, lifespans and message contexts."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import (

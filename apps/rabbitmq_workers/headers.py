@@ -1,7 +1,5 @@
 """The names of the message headers that the broker and the workers write."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

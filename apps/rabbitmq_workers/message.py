@@ -1,7 +1,5 @@
 """Incoming and outgoing messages."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Each is defined once, here. `batch_wait` in a decorator is MQ_BATCH_WAIT as a va
 `batchWaitSeconds` in the chart. Its docstring is its text in `workers run --help`.
 """
 
-from __future__ import annotations
-
 import difflib
 import os
 from collections.abc import Mapping, Sequence

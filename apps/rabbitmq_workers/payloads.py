@@ -1,7 +1,5 @@
 """Payloads: the message type of each class, and how a body becomes what a handler takes."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable
 from dataclasses import is_dataclass

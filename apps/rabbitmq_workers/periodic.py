@@ -3,8 +3,6 @@
 A schedule is read as Kubernetes reads it, which uses github.com/robfig/cron/v3.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta, tzinfo
@@ -225,7 +223,7 @@ def _load_zone(name: object) -> tzinfo:
     if isinstance(name, str) and name[:1].isupper():
         try:
             return ZoneInfo(name)
-        except (KeyError, ValueError, OSError):
+        except KeyError, ValueError, OSError:
             pass
 
     raise ConfigError(f"The time zone {name!r} is unknown. Use a name such as Europe/Berlin.")

@@ -1,7 +1,5 @@
 """Publishing from any program: a web app, a script or a handler."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import os

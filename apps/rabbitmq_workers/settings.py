@@ -1,7 +1,5 @@
 """Settings from MQ_ variables. Errors are one line each and never show a password."""
 
-from __future__ import annotations
-
 import difflib
 import json
 import os

@@ -1,7 +1,5 @@
 """Tasks: handlers whose message holds the arguments of a call, and the methods that send one."""
 
-from __future__ import annotations
-
 import inspect
 import sys
 from codecs import BOM_UTF8

@@ -1,7 +1,5 @@
 """Fixtures for the reconciler's tests, which share one real broker and reset it after each test."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Services: releases without a broker of their own, which declare queues on a shared broker."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import redirect_stdout
 from dataclasses import replace

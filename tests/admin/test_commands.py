@@ -1,7 +1,5 @@
 """`reconcile`, `wait` and `doctor` as processes of the pod, on a real broker."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

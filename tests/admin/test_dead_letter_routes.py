@@ -1,7 +1,5 @@
 """`doctor` reports a dead-letter route that reaches no queue, before any message takes it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

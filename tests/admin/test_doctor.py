@@ -1,7 +1,5 @@
 """What `doctor` says when something is broken, and whether its advice repairs that."""
 
-from __future__ import annotations
-
 import json
 import ssl
 from base64 import b64encode

@@ -1,7 +1,5 @@
 """The guard refuses an upgrade that changes what RabbitMQ fixed when it created a queue."""
 
-from __future__ import annotations
-
 import json
 from contextlib import redirect_stdout
 from io import StringIO

@@ -1,7 +1,5 @@
 """The guard of upgrades and rollbacks, on a real broker and on the APIs of older releases."""
 
-from __future__ import annotations
-
 import select
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """The chart takes objects over from another tool, and hands objects over to broker.definitions."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

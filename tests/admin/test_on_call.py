@@ -1,7 +1,5 @@
 """Manual changes during an incident are kept, and Helm reports what a revision deleted."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import sys

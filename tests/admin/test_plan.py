@@ -1,7 +1,5 @@
 """The plan, as a pure function. test_reconciler.py has the cases that need a broker."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """A release of real size, on a real broker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

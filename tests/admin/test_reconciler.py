@@ -1,7 +1,5 @@
 """Upgrades of a release, applied to a real broker."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Which replicas are added, what refuses a scale-down, and the sidecar that runs the tools."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """How `wait` follows the brokers' rollout, with fake DNS. tests/cluster uses the real DNS."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The guard finishes an interrupted scale-down of two real brokers, without Kubernetes."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sys

@@ -4,8 +4,6 @@ The reconciler runs as a process, by the chart's own command.
 SEQUENCES=20 STEPS=100 gives a long run.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Releases that use a shared broker, where they have only a policymaker's login."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import closing

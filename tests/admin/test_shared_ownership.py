@@ -1,7 +1,5 @@
 """Queues change owners, and the users of one virtual host can't affect another."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -4,8 +4,6 @@ One release runs the broker. After each step, the broker must equal a model.
 SEQUENCES=40 STEPS=40 gives a long run.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Which upgrades and rollbacks the guard refuses, and what it advises."""
 
-from __future__ import annotations
-
 import pytest
 
 from admin.brokers.cluster import Node, Version

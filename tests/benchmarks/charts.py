@@ -1,7 +1,5 @@
 """Creates the projects that chartproof's benchmarks run on: a chart with any number of cases."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

@@ -4,8 +4,6 @@ Every figure is the kubelet's own, for a whole container with the chart's defaul
 line has the figures as JSON.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What the benchmarks' pictures share: a size that a phone can show, and a small SVG file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import matplotlib

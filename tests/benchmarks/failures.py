@@ -5,8 +5,6 @@ The workers are those of `make bench NAME=bad-deploy`: each runs one handler at 
 default level, and schedules a retry. The last line of output is JSON, with the medians.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

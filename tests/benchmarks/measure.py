@@ -1,7 +1,5 @@
 """Measures the time and memory of whole processes, including their start-up."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

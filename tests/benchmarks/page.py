@@ -1,7 +1,5 @@
 """Reads and replaces the tables of docs/reference/benchmarks.md."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

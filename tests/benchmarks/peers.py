@@ -1,7 +1,5 @@
 """Commands that check every case of a chart, with chartproof and with other tools."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -4,8 +4,6 @@ On three nodes that share this machine, it measures how evenly consumers share a
 follows a backlog, and how throughput grows with consumers, queues and brokers.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

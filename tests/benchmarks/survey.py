@@ -1,7 +1,5 @@
 """Lints public charts, each in its own process and with a time limit, and counts the findings."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The chart follows the image tags that Dependabot proposes in .github/images/Dockerfile."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """A request or limit can be set alone: the chart adjusts its defaults, and nothing else."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof import load_values

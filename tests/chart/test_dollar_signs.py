@@ -1,7 +1,5 @@
 """A name with a dollar sign stays as the user wrote it, in pods and in alerts."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

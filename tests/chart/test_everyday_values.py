@@ -4,8 +4,6 @@ To save renders, most tests give every component a different value in the same r
 passwords and existing Secrets, see broker/test_credentials.py.
 """
 
-from __future__ import annotations
-
 from itertools import cycle, permutations
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A name that looks like a number is rendered as a string, because Kubernetes requires one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

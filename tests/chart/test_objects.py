@@ -1,7 +1,5 @@
 """Every object of every case is valid for Kubernetes, even under PodSecurity "restricted"."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

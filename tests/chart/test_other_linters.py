@@ -1,7 +1,5 @@
 """Other linters find nothing in any case, except what waived-checks.yaml accepts."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Sequence

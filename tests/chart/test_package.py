@@ -1,7 +1,5 @@
 """The packaged chart's Artifact Hub annotations and files."""
 
-from __future__ import annotations
-
 import subprocess
 import tarfile
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """What chartproof renders is what the Helm CLIs render, and Kubernetes' schemas accept it."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

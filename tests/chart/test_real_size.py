@@ -1,7 +1,5 @@
 """A release of real size fits the limits of RabbitMQ, Kubernetes, KEDA and Helm."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What the chart and `workers values` accept fits into a release. `-s` prints sizes."""
 
-from __future__ import annotations
-
 import base64
 import json
 import random

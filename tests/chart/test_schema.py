@@ -1,7 +1,5 @@
 """values.yaml and its schema say the same, and the schema lets no typo through."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from copy import deepcopy

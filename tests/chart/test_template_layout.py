@@ -1,7 +1,5 @@
 """The templates have the layout that CONTRIBUTING.md describes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

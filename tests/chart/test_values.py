@@ -1,7 +1,5 @@
 """Values that the chart must prepare or refuse: nulls, templates, duplicates and odd strings."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

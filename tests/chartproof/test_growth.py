@@ -21,7 +21,7 @@ FAILING_TEST = ("test", "new", "--snapshots=snapshots")
 
 
 @contextmanager
-def counted_calls() -> Iterator["count[int]"]:
+def counted_calls() -> Iterator[count[int]]:
     """Advance a counter for each call and return, in all threads."""
     counter = count()
 

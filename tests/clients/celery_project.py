@@ -1,7 +1,5 @@
 """Counts the runs of each task, for the ways in which Celery projects lay out their queues."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """One real broker for the clients' tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`make drills`: the clients and layouts of docs/guides/chart/clients.md that CI leaves out."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """The commands that start the programs. Their libraries are installed once, into the cache."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 from pathlib import Path

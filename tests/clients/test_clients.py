@@ -1,7 +1,5 @@
 """Go, Celery and pika behave as docs/guides/chart/clients.md says. drills.py has the others."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

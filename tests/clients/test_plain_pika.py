@@ -1,7 +1,5 @@
 """The programs of apps/examples/plain-pika do what its README says, on the chart's broker."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Checks a client with the TLS settings of docs/getting-started/own-images.md."""
 
-from __future__ import annotations
-
 import re
 
 from tests.clients.workers import TIMEOUT_SECONDS, Workers

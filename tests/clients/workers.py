@@ -1,7 +1,5 @@
 """Runs programs as a release's producer and consumer, with the values of the clients' guide."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """One real cluster, shared by all tests that don't break it. Each test uses its own namespace."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import subprocess

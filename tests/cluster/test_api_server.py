@@ -1,7 +1,5 @@
 """Checks lint's offline rules and our chart against a real API server."""
 
-from __future__ import annotations
-
 import base64
 import os
 import random

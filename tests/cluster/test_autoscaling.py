@@ -1,7 +1,5 @@
 """One release with two autoscalers: KEDA follows a queue, and an HPA follows CPU usage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A release with certificates from cert-manager, and passwords from an existing Secret."""
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A real API server refuses exactly the upgrades that `chartproof diff` predicts will fail."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ The release starts with the case's broker and the default workers, and is then u
 case.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An install into a namespace that has the volumes of an earlier release."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

@@ -1,7 +1,5 @@
 """The chart under a real Argo CD. drills/gitops.py also covers changes and mistakes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

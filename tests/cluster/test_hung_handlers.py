@@ -1,7 +1,5 @@
 """A worker whose handlers hang restarts inside its container, unnoticed by Kubernetes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

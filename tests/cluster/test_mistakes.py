@@ -1,7 +1,5 @@
 """Three of the mistakes in docs/operations/upgrade.md. drills/mistakes.py covers them all."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

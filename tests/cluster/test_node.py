@@ -1,7 +1,5 @@
 """The `node` engine on three real nodes: networking, volumes, security, kills and restarts."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

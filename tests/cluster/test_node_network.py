@@ -1,7 +1,5 @@
 """The virtual network links between nodes, in real network namespaces."""
 
-from __future__ import annotations
-
 import pytest
 
 from devcluster.engines.node import network

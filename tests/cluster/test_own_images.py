@@ -1,7 +1,5 @@
 """docs/getting-started/own-images.md, step by step on one release, with the plain pika example."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pika

@@ -1,7 +1,5 @@
 """Runs the commands of chart/README.md and docs/ against a real cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

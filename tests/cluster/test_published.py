@@ -4,8 +4,6 @@ The values name no worker image, so the pods install the workers from a package 
 uses Helm 3, and test_pages.py installs from a registry with Helm 4.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Sequences of upgrades on a real Kubernetes: when Helm returns, the broker matches the values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 drills/rollback.py also covers three brokers and a full quota.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 For a longer run: `SIZES="3 5 3 1 3" make test ONLY="tests/cluster/test_scaling.py -s"`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import time

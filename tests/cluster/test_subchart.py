@@ -1,7 +1,5 @@
 """Follows docs/guides/chart/subchart.md on a release with a stand-in for Bitnami's subchart."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

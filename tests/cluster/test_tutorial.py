@@ -1,7 +1,5 @@
 """The tutorial in one shell, on one release: without an image, with one, and with a web app."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`make up` on a machine without Docker, in a cluster of one node that these tests break."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

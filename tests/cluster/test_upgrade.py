@@ -1,7 +1,5 @@
 """Upgrades and rollbacks between two chart versions, a scale-down, and refused upgrades."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Shared fixtures for the docs tests. The samples are separate projects with their own tests."""
 
-from __future__ import annotations
-
 import site
 from collections.abc import Iterator
 from pathlib import Path

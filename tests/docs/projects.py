@@ -1,7 +1,5 @@
 """Runs the pytest suite of a project in samples/, which the guides' recipes complete."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

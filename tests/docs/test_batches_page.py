@@ -1,7 +1,5 @@
 """The guide "Run a batch" works as written. tests/cluster runs its Job."""
 
-from __future__ import annotations
-
 import sqlite3
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The guides to the chart that need no cluster. tests/cluster follows the rest."""
 
-from __future__ import annotations
-
 import runpy
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The pages on chartproof work as written, on the projects in samples/."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The values files of own-images.md and clients.md, rendered together as the release `own`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The apps of databases.md and django.md on PostgreSQL: in a worker, and in tests."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import json

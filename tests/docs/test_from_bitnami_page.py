@@ -1,7 +1,5 @@
 """The parts of docs/guides/chart/from-bitnami.md that need no cluster."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

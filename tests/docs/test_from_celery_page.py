@@ -1,7 +1,5 @@
 """Projects that follow docs/guides/workers/from-celery.md run their tasks, also in their tests."""
 
-from __future__ import annotations
-
 import sqlite3
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The old and the new code of docs/guides/workers/from-pika.md work together on a real broker."""
 
-from __future__ import annotations
-
 import runpy
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """The recipe of docs/guides/workers/long-jobs.md. tests/drills/job_status.py has the slow cases."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The Makefile's targets, as README.md and other pages use them."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

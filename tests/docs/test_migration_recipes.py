@@ -1,7 +1,5 @@
 """The migrations of databases.md, and django.md's task that is sent after the commit."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The table in own-images.md has every way in which the chart's pod restricts a custom image."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The README's commands work as written. tests/cluster/test_up.py runs those for a cluster."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

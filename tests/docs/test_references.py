@@ -1,7 +1,5 @@
 """The commands, options and variables in the docs exist, and so do the pages that code links to."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The Secrets from the GitOps guide and from the shared broker guide work together."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every page is in the index, and the site has no dead link."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The tutorial works as written. tests/cluster/test_tutorial.py covers step 5 and later."""
 
-from __future__ import annotations
-
 import re
 import sys
 from contextlib import closing

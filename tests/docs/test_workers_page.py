@@ -1,7 +1,5 @@
 """The guides to the workers work as written."""
 
-from __future__ import annotations
-
 import copy
 import json
 import re

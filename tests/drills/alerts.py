@@ -1,7 +1,5 @@
 """`make drills`: the alerts and tiles, with a real broker, Prometheus and Alertmanager."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing
 from datetime import timedelta

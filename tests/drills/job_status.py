@@ -1,7 +1,5 @@
 """`make drills`: the recipe for a job's status, with the failures that are too slow for CI."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from pathlib import Path

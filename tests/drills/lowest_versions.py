@@ -3,8 +3,6 @@
 `make drills` runs this.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`make drills`: today's chartproof accepts what an earlier one has written."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

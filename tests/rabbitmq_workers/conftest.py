@@ -1,7 +1,5 @@
 """Gives each test its own queue, and stops its workers afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """A scripted server that speaks as much AMQP 0-9-1 as a test needs."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Sequence
 from contextlib import suppress

@@ -3,8 +3,6 @@
 As on RabbitMQ 4.3, a lost connection counts as a failed delivery, and a nack doesn't.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, closing

@@ -1,7 +1,5 @@
 """Replaces the line numbers in errors with the source lines, so tests survive edits."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

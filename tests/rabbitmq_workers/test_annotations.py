@@ -1,7 +1,5 @@
 """Annotations that decorators hide, or that only type checkers can resolve."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass

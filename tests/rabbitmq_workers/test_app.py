@@ -1,7 +1,5 @@
 """Defining an app, and the context around each message."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import AsyncIterator, Iterator

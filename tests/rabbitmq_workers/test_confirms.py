@@ -1,7 +1,5 @@
 """A confirm has one outcome, confirms can arrive in any order, and messages keep their order."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """The choice of a delay queue, invalid delays, and delays under MemoryBroker."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`send` delivers the values that it was given, or raises TypeError and sends nothing."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from dataclasses import dataclass, make_dataclass

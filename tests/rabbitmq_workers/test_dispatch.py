@@ -1,7 +1,5 @@
 """Which of a queue's handlers gets a message, and which handlers can share a queue."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, make_dataclass
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Retries and dead letters, on a real broker."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Messages flow from a producer to a consumer through a real broker."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

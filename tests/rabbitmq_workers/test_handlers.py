@@ -1,7 +1,5 @@
 """Loading a handler by its name."""
 
-from __future__ import annotations
-
 import platform
 from functools import partial
 from pathlib import Path

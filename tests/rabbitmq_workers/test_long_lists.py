@@ -1,7 +1,5 @@
 """`publish_many` with more messages or bytes than it sends at once."""
 
-from __future__ import annotations
-
 import asyncio
 import tracemalloc
 from collections.abc import Iterator

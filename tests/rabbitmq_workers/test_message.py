@@ -1,7 +1,5 @@
 """W3C trace context: reading it, handing it on, and naming it in log lines."""
 
-from __future__ import annotations
-
 import logging
 from typing import Any
 

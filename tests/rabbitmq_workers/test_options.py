@@ -1,7 +1,5 @@
 """The options of queues and handlers: their defaults, precedence and conflicts."""
 
-from __future__ import annotations
-
 import json
 import os
 from typing import Any

@@ -1,7 +1,5 @@
 """What a handler gets for its annotation, and what `publish` makes of each type."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

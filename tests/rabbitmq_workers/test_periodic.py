@@ -1,7 +1,5 @@
 """Schedules are read as Kubernetes reads them. tests/cluster/drills/periodic.py asks a real one."""
 
-from __future__ import annotations
-
 import zoneinfo
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta

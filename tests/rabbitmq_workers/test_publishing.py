@@ -1,7 +1,5 @@
 """`publish` and Publisher on a real broker."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import io

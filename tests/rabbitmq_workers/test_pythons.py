@@ -1,7 +1,5 @@
 """A project, installed as in a pod, runs on Python 3.12 to 3.15."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The sample producer and consumer, which the chart runs by default."""
 
-from __future__ import annotations
-
 import logging
 from itertools import chain, islice
 

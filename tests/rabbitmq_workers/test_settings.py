@@ -1,7 +1,5 @@
 """Settings. Each error is one line that names the variable and shows no password."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Workers under a minute of steady load keep their connections, and leak nothing."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tasks: what `send` publishes, what the function gets, and which signatures are refused."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import json

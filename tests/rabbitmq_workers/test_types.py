@@ -1,7 +1,5 @@
 """The built package's type hints accept valid user code and refuse invalid code."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

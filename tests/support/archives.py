@@ -1,7 +1,5 @@
 """Small packaged charts for the publishing tests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from tempfile import TemporaryDirectory
 

@@ -1,7 +1,5 @@
 """Runs our commands with bad input, and checks how they refuse it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A real RabbitMQ for tests. It uses free loopback ports and cleans up after itself."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess
@@ -196,7 +194,7 @@ class Broker:
                     connection.request(method, path, json.dumps(body), headers)
                     answer = connection.getresponse()
                     return answer.status, answer.read().decode()
-                except (OSError, HTTPException):
+                except OSError, HTTPException:
                     return 0, ""
 
         return self._inside(get)

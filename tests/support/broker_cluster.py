@@ -1,7 +1,5 @@
 """A cluster of brokers, each in a network namespace of its own."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor

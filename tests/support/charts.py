@@ -1,7 +1,5 @@
 """The fixture charts, each named after what it tests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import helm_python

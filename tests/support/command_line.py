@@ -1,7 +1,5 @@
 """Runs `chartproof` as a subprocess or in the test's process."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the commands that a page shows, in code blocks and within sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from markdown_it import MarkdownIt

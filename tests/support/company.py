@@ -1,7 +1,5 @@
 """A release of real size: 30 queues, 12 schedules, 3 workers, 8 users and a long name."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

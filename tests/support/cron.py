@@ -1,7 +1,5 @@
 """Cron schedules, on which the library and Kubernetes must agree."""
 
-from __future__ import annotations
-
 from rabbitmq_workers.periodic import MACROS
 
 ACCEPTED = [

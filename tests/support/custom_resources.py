@@ -3,8 +3,6 @@
 The CRDs come from each project's Go module.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A release on a real broker. Tests upgrade it, and inspect or edit the broker as an operator."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from typing import Any

@@ -1,7 +1,5 @@
 """Runs `workers dev` as in a terminal."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Runs `doctor` on a release with a real broker."""
 
-from __future__ import annotations
-
 import json
 
 from admin.commands.doctor import Report, examine

@@ -1,7 +1,5 @@
 """Python environments for libraries that .venv doesn't have, installed once into the cache."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from pathlib import Path

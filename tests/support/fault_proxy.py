@@ -1,7 +1,5 @@
 """A TCP proxy between worker and broker that can cut, slow down or drop traffic."""
 
-from __future__ import annotations
-
 import ctypes
 import socket
 import struct

@@ -1,7 +1,5 @@
 """Writes a test's input files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

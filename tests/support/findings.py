@@ -1,7 +1,5 @@
 """Runs a lint rule on its fixture charts."""
 
-from __future__ import annotations
-
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.render import render

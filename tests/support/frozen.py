@@ -1,7 +1,5 @@
 """Freezes a process tree, like a hypervisor pausing a VM."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Downloads Go modules, and builds and caches their programs."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -4,8 +4,6 @@
 name the add-ons to build, and the default is all of them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import sys

@@ -5,8 +5,6 @@ starts with `$ ` is a command, and the lines below it must appear in its output.
 of such a line marks a part of the output that the page leaves out.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

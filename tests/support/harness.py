@@ -1,7 +1,5 @@
 """A queue on a real broker, and the workers that one test runs on it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import islice

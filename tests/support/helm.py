@@ -1,7 +1,5 @@
 """The real Helm CLIs, each with its own home folder."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Mapping

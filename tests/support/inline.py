@@ -1,7 +1,5 @@
 """Inline charts, for tests too small to need a fixture chart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory

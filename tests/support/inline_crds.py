@@ -1,7 +1,5 @@
 """Builds small CustomResourceDefinitions for inline charts."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pieces of templates for inline charts."""
 
-from __future__ import annotations
-
 CRASH = '{{ include "missing" . }}'
 
 

@@ -1,7 +1,5 @@
 """Runs apps/examples/job-status on a real broker and PostgreSQL, with steps that go wrong."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

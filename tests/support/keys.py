@@ -1,7 +1,5 @@
 """OpenPGP keys for tests, in a separate GnuPG home."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator, Mapping

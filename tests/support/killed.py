@@ -4,8 +4,6 @@ A step is a side effect: writing, renaming or removing a file, or creating a fol
 Python's audit hooks report them, so none is missed.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Runs Makefile targets with this environment's programs."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

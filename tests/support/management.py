@@ -1,7 +1,5 @@
 """A fake management API, for RabbitMQ versions that the tests can't start."""
 
-from __future__ import annotations
-
 import json
 import ssl
 from collections.abc import Iterator

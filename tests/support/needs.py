@@ -4,8 +4,6 @@ Mark a test with `@pytest.mark.needs("cluster")`. If the requirement is missing,
 and the summary says why. With CHARTPROOF_REQUIRE=all, as in CI, it fails instead.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """Network namespaces joined by veth pairs ("cables"), which a test can disconnect one by one."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable, Iterator, Sequence

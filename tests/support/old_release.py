@@ -1,7 +1,5 @@
 """An earlier release of this repository, for the drills that open what it has stored."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

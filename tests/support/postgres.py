@@ -1,7 +1,5 @@
 """A real PostgreSQL on loopback."""
 
-from __future__ import annotations
-
 import subprocess
 from contextlib import suppress
 from pathlib import Path

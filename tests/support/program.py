@@ -3,8 +3,6 @@
 A new interpreter would spend a second of CPU time on imports, in each of hundreds of tests.
 """
 
-from __future__ import annotations
-
 import atexit
 import os
 import sys

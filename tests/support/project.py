@@ -1,7 +1,5 @@
 """A sample project with a chart, for testing chartproof's pytest plugin with pytester."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import helm_python  # noqa: F401 - can't be imported twice, so keep pytester from unloading it

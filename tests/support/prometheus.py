@@ -1,7 +1,5 @@
 """A real Prometheus and Alertmanager on loopback, set up from releases as the operator would."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Extracts metrics and labels from PromQL expressions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

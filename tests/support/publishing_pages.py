@@ -1,7 +1,5 @@
 """The page about installing from a repository, and the addresses that the docs publish to."""
 
-from __future__ import annotations
-
 from tests.support.guide import read_page
 
 USERS_PAGE = read_page("getting-started/from-a-repository.md")

@@ -1,7 +1,5 @@
 """Runs `make test` on a newer Python, in a fresh copy of the project: `make test-python`."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Simulates the pods that run `admin`, with their files, variables and process."""
 
-from __future__ import annotations
-
 import json
 import signal
 import socket

@@ -1,7 +1,5 @@
 """An HTTP proxy for a local server, which calls a test's hook before and after each request."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

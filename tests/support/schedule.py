@@ -1,7 +1,5 @@
 """Groups and orders tests for pytest-xdist."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

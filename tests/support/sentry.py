@@ -1,7 +1,5 @@
 """Provides each major version of Sentry's SDK to a worker."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Real chart servers on loopback: a static web server and a registry."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """A registry token server on loopback, like those of Docker Hub and ghcr.io."""
 
-from __future__ import annotations
-
 import base64
 import json
 import threading

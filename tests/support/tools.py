@@ -1,7 +1,5 @@
 """Third-party programs for the tests, each downloaded or built once."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The tutorial's pages, and the files that its reader writes."""
 
-from __future__ import annotations
-
 from tests.support.guide import File, read_page, section, steps
 
 PAGE = read_page("getting-started/first-worker.md") + read_page("getting-started/production.md")

@@ -1,7 +1,5 @@
 """Waits for a condition instead of a fixed time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from time import monotonic, sleep
 from typing import TypeVar

@@ -1,7 +1,5 @@
 """Wheels for tests: made-up ones, and real ones in the layout of a package index (PEP 503)."""
 
-from __future__ import annotations
-
 import shutil
 import zipfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs a worker as a process, and watches its log."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -55,7 +55,7 @@ class Child:
 
 def map_charts(
     work: Callable[[Path], Result], charts: Sequence[Path], jobs: int | None = None
-) -> Generator[tuple[Path, Result | ChartproofError], None, None]:
+) -> Generator[tuple[Path, Result | ChartproofError]]:
     """Yield each chart with its result or error, in order. `work` and results must be picklable."""
     if len(charts) == 1:
         yield charts[0], _attempt(partial(work, charts[0]))

@@ -4,8 +4,6 @@ Every pytest run in the environment loads this module, so slow imports are defer
 configured. Helm loads on the first render.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from itertools import chain

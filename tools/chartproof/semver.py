@@ -1,7 +1,5 @@
 """Chart versions. The `semver` package validates and orders them."""
 
-from __future__ import annotations
-
 import re
 
 import semver

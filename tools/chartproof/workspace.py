@@ -1,7 +1,5 @@
 """Decides which files chartproof may read on behalf of an untrusted chart. See SECURITY.md."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Lays out the entries on the page of the Python API, and links the names in them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import groupby

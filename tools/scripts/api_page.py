@@ -1,7 +1,5 @@
 """Generates docs/reference/api.md from the workers' docstrings with griffe2md, for `make docs`."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 from pathlib import Path

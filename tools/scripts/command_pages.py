@@ -1,7 +1,5 @@
 """Generates the command references in docs/reference/ from `--help`, for `make docs`."""
 
-from __future__ import annotations
-
 import io
 import re
 import sys

@@ -4,8 +4,6 @@ The pages are spread over the repository, so that their links work on GitHub. Ze
 one folder, so this script first copies the README, and every file that its links lead to.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

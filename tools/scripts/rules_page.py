@@ -1,7 +1,5 @@
 """Generates docs/reference/rules.md from the lint rules, for `make docs`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from chartproof.lint.explanations import EXPLAINED

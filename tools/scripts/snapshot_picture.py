@@ -1,7 +1,5 @@
 """Draws the picture of a failed snapshot test, from a run on the docs' sample chart."""
 
-from __future__ import annotations
-
 import os
 import pty
 import shutil

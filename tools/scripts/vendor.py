@@ -1,7 +1,5 @@
 """Generates the chart's copy of the workers and all pinned dependencies, for `make vendor`."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import re

@@ -1,7 +1,5 @@
 """Publishing from any thread, on a connection that another thread runs."""
 
-from __future__ import annotations
-
 import logging
 import os
 

@@ -1,7 +1,5 @@
 """The broker's answer to a publish, and how threads and asyncio tasks wait for it."""
 
-from __future__ import annotations
-
 import asyncio
 import threading  # gevent may patch it after this import, so look its names up at each use.
 from collections import deque

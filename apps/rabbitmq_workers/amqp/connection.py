@@ -1,7 +1,5 @@
 """The reconnect loop: when to connect again, and to which host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from random import SystemRandom

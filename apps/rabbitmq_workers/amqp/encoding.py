@@ -1,7 +1,5 @@
 """Turns what users publish into a body and properties, and refuses what AMQP can't carry."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import is_dataclass
 from time import time

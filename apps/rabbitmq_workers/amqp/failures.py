@@ -1,7 +1,5 @@
 """Why a connection ended, and whether to connect again."""
 
-from __future__ import annotations
-
 import errno
 import re
 import ssl

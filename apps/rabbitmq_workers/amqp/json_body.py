@@ -1,7 +1,5 @@
 """Writes a payload as JSON, and refuses values that wouldn't arrive as they were sent."""
 
-from __future__ import annotations
-
 import sys
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping

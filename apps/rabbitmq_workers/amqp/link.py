@@ -3,8 +3,6 @@
 Unlike pika's BlockingConnection, it times out each call, and explains failures as a worker does.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress

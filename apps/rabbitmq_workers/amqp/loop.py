@@ -1,7 +1,5 @@
 """The I/O loop of a session, and how its sockets stay out of forked processes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 

@@ -4,8 +4,6 @@ Decoding and encoding them again is not faithful: pika widens small numbers, whi
 clients, and discards a message whose headers nest more than 32 deep.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any, Self

@@ -1,7 +1,5 @@
 """Publishing with confirms. Every message that this package sends goes through here."""
 
-from __future__ import annotations
-
 import copy
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """One connection to the broker."""
 
-from __future__ import annotations
-
 import logging
 import re
 import socket

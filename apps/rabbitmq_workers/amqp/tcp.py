@@ -20,7 +20,7 @@ def unanswered_seconds(tcp_socket: socket.socket | None) -> float:
     try:
         info = tcp_socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, TCP_INFO.size)
         retransmits, data_age_ms, ack_age_ms = TCP_INFO.unpack(info)
-    except (OSError, struct.error):  # A sandbox may imitate Linux without TCP_INFO.
+    except OSError, struct.error:  # A sandbox may imitate Linux without TCP_INFO.
         return 0.0
     return min(data_age_ms, ack_age_ms) / 1000 if retransmits else 0.0
 

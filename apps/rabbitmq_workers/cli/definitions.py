@@ -1,7 +1,5 @@
 """The `workers definitions` command: what the chart would declare for an app."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

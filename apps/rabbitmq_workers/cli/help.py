@@ -1,7 +1,5 @@
 """The end of each command's --help: the variables that the command uses, and its exit codes."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Imports an app without running it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from contextlib import redirect_stdout

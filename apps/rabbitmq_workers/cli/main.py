@@ -1,7 +1,5 @@
 """The `workers` command. Each subcommand is a function, whose docstring is its help."""
 
-from __future__ import annotations
-
 import argparse
 import inspect
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The commands that start a periodic run: `workers tick`, `schedule` and `trigger`."""
 
-from __future__ import annotations
-
 import argparse
 import logging
 import os

@@ -1,7 +1,5 @@
 """Runs a command as the whole process: reports its error, and exits with its code."""
 
-from __future__ import annotations
-
 import errno
 import getpass
 import glob
@@ -91,7 +89,7 @@ def complete_user_variables() -> None:
     # Some libraries, such as aiomysql, ask for the user's name when they are imported.
     try:
         getpass.getuser()
-    except (KeyError, OSError):  # KeyError before Python 3.13
+    except KeyError, OSError:  # KeyError before Python 3.13
         os.environ["USER"] = "worker"
 
 

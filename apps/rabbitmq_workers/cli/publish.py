@@ -1,7 +1,5 @@
 """The `workers publish` command."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os
@@ -67,7 +65,7 @@ def _guess_content_type(body: bytes) -> str:
         json.loads(body.decode("utf-8-sig"))
     except UnicodeDecodeError:
         return BINARY
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return TEXT
     return JSON
 

@@ -1,7 +1,5 @@
 """The `workers run` command."""
 
-from __future__ import annotations
-
 import argparse
 import logging
 from typing import Any

@@ -1,7 +1,5 @@
 """Arguments and output of the commands that people run by hand."""
 
-from __future__ import annotations
-
 import argparse
 import logging
 import os

@@ -1,7 +1,5 @@
 """The `workers wait` command."""
 
-from __future__ import annotations
-
 import argparse
 
 from rabbitmq_workers.amqp.session import Session, SessionListener

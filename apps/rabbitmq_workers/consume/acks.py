@@ -1,7 +1,5 @@
 """Acks, nacks and rejects, and their audit lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import takewhile
 from time import monotonic

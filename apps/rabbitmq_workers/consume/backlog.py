@@ -1,7 +1,5 @@
 """What makes deliveries wait for a handler: a partial batch, and MQ_COUNT."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from threading import Lock

@@ -1,7 +1,5 @@
 """The consumer of an ordinary queue, which it shares with other workers."""
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The consumer. A message's path is `_on_delivery`, `_dispatch`, its runner, then `settle`."""
 
-from __future__ import annotations
-
 import logging
 from abc import ABC, abstractmethod
 from time import monotonic, time

@@ -1,7 +1,5 @@
 """What an app needs on a broker, as the chart would declare it, in RabbitMQ's import format."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

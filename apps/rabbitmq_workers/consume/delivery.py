@@ -1,7 +1,5 @@
 """A delivery, and how its handler ended."""
 
-from __future__ import annotations
-
 import inspect
 from contextlib import suppress
 from traceback import walk_tb

@@ -1,7 +1,5 @@
 """The path of a failed message: a retry, or a dead letter that says why."""
 
-from __future__ import annotations
-
 import logging
 import shlex
 import socket

@@ -1,7 +1,5 @@
 """A first check of a queue: whether it loses messages, and where it sends its dead letters."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Callable

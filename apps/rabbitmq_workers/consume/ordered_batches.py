@@ -1,7 +1,5 @@
 """The consumer that keeps a queue's order for a batch handler."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 from time import monotonic, time
 

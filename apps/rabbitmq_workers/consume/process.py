@@ -1,7 +1,5 @@
 """A consumer process: one lifespan, and a thread with a connection for each queue."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, wait

@@ -3,8 +3,6 @@
 An error is logged in the handler's own thread, task or process, so that Sentry gets its context.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from collections import deque

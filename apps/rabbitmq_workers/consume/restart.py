@@ -3,8 +3,6 @@
 Exiting would work too, but repeated exits put the container into CrashLoopBackOff.
 """
 
-from __future__ import annotations
-
 import atexit
 import json
 import logging

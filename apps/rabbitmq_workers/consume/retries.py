@@ -1,7 +1,5 @@
 """How often a failed message is retried and when, and how a failed batch runs again."""
 
-from __future__ import annotations
-
 import logging
 from collections import deque
 

@@ -1,7 +1,5 @@
 """Delays messages until their next attempt: in a delay queue, or else in the worker."""
 
-from __future__ import annotations
-
 import logging
 from collections import OrderedDict
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """The consumer of a queue with a single active consumer, whose order it must keep."""
 
-from __future__ import annotations
-
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer, may_be_poison
 from rabbitmq_workers.consume.delivery import Delivery

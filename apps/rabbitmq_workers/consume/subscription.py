@@ -1,7 +1,5 @@
 """Subscribing to a queue: the subscription and its prefetch."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The producer's connection, which publishes a message until the broker takes it."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterable
 from time import monotonic

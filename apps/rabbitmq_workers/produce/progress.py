@@ -1,7 +1,5 @@
 """The lines of a producer's log that say how far it is."""
 
-from __future__ import annotations
-
 from time import monotonic
 
 from rabbitmq_workers.runtime.shutdown import Exit

@@ -1,7 +1,5 @@
 """Keeps the rate that MQ_RATE asks for."""
 
-from __future__ import annotations
-
 from math import inf
 
 MAX_LAG = 1.0

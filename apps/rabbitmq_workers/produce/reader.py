@@ -1,7 +1,5 @@
 """Reads a source, and resumes it only when the broker has confirmed what it yielded."""
 
-from __future__ import annotations
-
 import itertools
 import logging
 import secrets

@@ -1,7 +1,5 @@
 """The server for the liveness and readiness probes and the metrics."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

@@ -1,7 +1,5 @@
 """Imports user functions and explains their errors."""
 
-from __future__ import annotations
-
 import _thread
 import difflib
 import importlib
@@ -80,7 +78,7 @@ def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
     """Return a function's parameters, or None for a C function without a signature."""
     try:
         return list(_signature(function).parameters.values())
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
 
 

@@ -1,7 +1,5 @@
 """Exit codes, draining on signals, and fork safety."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Keeps a session listener connected, reports its health and drains it on request."""
 
-from __future__ import annotations
-
 import logging
 from functools import partial
 from time import monotonic, sleep

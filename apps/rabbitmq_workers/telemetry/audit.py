@@ -1,7 +1,5 @@
 """The lines of MQ_AUDIT, from which a reader can count lost and duplicated messages."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterable

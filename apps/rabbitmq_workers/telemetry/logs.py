@@ -1,7 +1,5 @@
 """The worker's log: one line per event, on standard output. Errors also go to Sentry."""
 
-from __future__ import annotations
-
 import json
 import logging
 import sys
@@ -234,7 +232,7 @@ class JsonFormatter(logging.Formatter):
 def _encode_json(line: dict[str, Any]) -> str:
     try:
         encoded = json.dumps(line, default=str, ensure_ascii=False, allow_nan=False)
-    except (TypeError, ValueError):  # JSON has no NaN, no cycles and only plain keys.
+    except TypeError, ValueError:  # JSON has no NaN, no cycles and only plain keys.
         encoded = json.dumps({name: str(value) for name, value in line.items()})
 
     if encoded.isprintable():

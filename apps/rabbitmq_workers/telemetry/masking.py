@@ -4,8 +4,6 @@ Any publisher can influence the text, so each pattern must run in linear time. O
 begun to match a value, it never backtracks.
 """
 
-from __future__ import annotations
-
 import re
 
 MASK = "***"

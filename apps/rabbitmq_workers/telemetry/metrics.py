@@ -1,7 +1,5 @@
 """What the health port reports: the state behind the probes, our metrics, and the user's own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from time import monotonic

@@ -1,7 +1,5 @@
 """Reports the worker's errors to Sentry, if the app has imported its SDK."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress

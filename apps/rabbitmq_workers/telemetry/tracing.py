@@ -3,8 +3,6 @@
 Conventions: https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from secrets import token_hex

@@ -1,7 +1,5 @@
 """Runs an app, or plain functions, on in-memory queues."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Calls handlers in a test's thread or on its event loop, so that they share its fixtures."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Keeps what a process publishes, so that nothing reaches a real broker."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 from collections import deque

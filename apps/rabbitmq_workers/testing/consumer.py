@@ -1,7 +1,5 @@
 """One queue of a MemoryBroker: a loop over the worker's own dispatch and retry policy."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 from itertools import count

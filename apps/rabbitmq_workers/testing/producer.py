@@ -1,7 +1,5 @@
 """Runs a source in a test, with the reader of the real producer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from math import inf
 from threading import Timer

@@ -1,7 +1,5 @@
 """The queues, exchanges and bindings of a MemoryBroker, and RabbitMQ's rules for routing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import TypeAlias
 

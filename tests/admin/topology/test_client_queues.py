@@ -1,7 +1,5 @@
 """The queues of workers with `framework: none`, and queues that a client declared first."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The reconciler keeps working whatever objects other clients create."""
 
-from __future__ import annotations
-
 import shlex
 from datetime import UTC, datetime
 from decimal import Decimal

@@ -3,8 +3,6 @@
 `attempt` stands for a rollback here, because it skips the admission hook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

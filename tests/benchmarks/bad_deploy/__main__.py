@@ -5,8 +5,6 @@ It writes their rows in docs/reference/benchmarks.md, and prints JSON as its las
 A slow result doesn't fail the run.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

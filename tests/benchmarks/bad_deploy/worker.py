@@ -1,7 +1,5 @@
 """Runs one library's worker and sender, in a virtual host of their own."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -7,8 +7,6 @@ Exits with 1 if a message was lost, dead-lettered or delivered twice without bei
 possible duplicate, or if the release didn't recover.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

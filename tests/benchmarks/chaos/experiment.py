@@ -1,7 +1,5 @@
 """One sequence of faults, with a ledger of every message."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

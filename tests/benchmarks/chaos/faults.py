@@ -4,8 +4,6 @@ Each ends with three brokers and a working handler. Before a broker fails, it is
 leader, because losing a follower would interrupt nothing.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from random import Random

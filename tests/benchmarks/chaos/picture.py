@@ -1,7 +1,5 @@
 """Draws a timeline as SVG."""
 
-from __future__ import annotations
-
 from itertools import accumulate
 from pathlib import Path
 

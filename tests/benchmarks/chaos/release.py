@@ -1,7 +1,5 @@
 """The release under test: the `ha` profile, our workers, and a plain client."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The timeline of a chaos run. Times are in seconds since the run began."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from itertools import pairwise
 from math import inf

@@ -4,8 +4,6 @@ Each figure is the median of ROUNDS runs (default 3) of a whole process, includi
 ONLY=TEXT selects the rows with that text in their name. The table is Markdown.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

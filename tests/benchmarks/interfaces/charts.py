@@ -1,7 +1,5 @@
 """The rows for chartproof's commands, and for `helm template` of our chart."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from functools import partial

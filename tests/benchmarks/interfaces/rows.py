@@ -1,7 +1,5 @@
 """What a row of the benchmark is, and how it is measured."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ A shape returns a chart's files for a size and an edition. The second edition is
 after a change that touches everything that the size counts.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

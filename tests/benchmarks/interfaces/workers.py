@@ -1,7 +1,5 @@
 """The rows of the workers' library and of the `workers` command, with bare pika as the peer."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Mapping
 from functools import partial

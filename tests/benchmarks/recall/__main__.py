@@ -7,8 +7,6 @@ is reverted. For each chart in charts.csv, it prints the errors. Read them: the 
 line, which is JSON, can't tell whether an alarm is about the bug, or whether an error is true.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import resource

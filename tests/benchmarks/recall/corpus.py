@@ -14,8 +14,6 @@ charts.csv has those repositories' charts that need no download and aren't depre
 prometheus-community, it has only the first five by name.
 """
 
-from __future__ import annotations
-
 import csv
 import shutil
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What chartproof and other linters say about a chart, and about its fix."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Sequence

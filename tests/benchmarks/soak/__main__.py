@@ -10,8 +10,6 @@ or if a worker didn't exit with 0 after SIGTERM.
 SEED=0 injects no faults. It runs one producer and one consumer, and fails if either disconnects.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter
@@ -35,7 +33,7 @@ def main() -> None:
     """Run the soak test. The command line has the duration in seconds and the seed."""
     try:
         seconds, seed = float(sys.argv[1]), int(sys.argv[2])
-    except (IndexError, ValueError):
+    except IndexError, ValueError:
         sys.exit("usage: python -m tests.benchmarks.soak SECONDS SEED; expected two numbers")
     try:
         with Broker() as broker:

@@ -1,7 +1,5 @@
 """The soak test's faults. Each function injects one, and returns after at most a few seconds."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass

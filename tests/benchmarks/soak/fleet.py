@@ -1,7 +1,5 @@
 """The soak test's worker processes, and the message counts of both running and ended ones."""
 
-from __future__ import annotations
-
 import signal
 from collections import Counter
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@ short round. A full run updates its tables in docs/reference/benchmarks.md, and 
 result doesn't fail the run.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

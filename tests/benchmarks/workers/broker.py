@@ -1,7 +1,5 @@
 """The broker that all contestants share, and its queue."""
 
-from __future__ import annotations
-
 import json
 
 import pika

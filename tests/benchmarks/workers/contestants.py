@@ -1,7 +1,5 @@
 """The benchmark's workloads, and the client that each library runs for each of them."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

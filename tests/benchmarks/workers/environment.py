@@ -1,7 +1,5 @@
 """Installs the competing libraries into a cached virtual environment."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.support.environments import python_with

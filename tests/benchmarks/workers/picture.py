@@ -1,7 +1,5 @@
 """Draws the main workloads as bars."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Formats the results as tables, and computes the ratios for the final JSON line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from rich.table import Table

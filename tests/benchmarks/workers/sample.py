@@ -1,7 +1,5 @@
 """One run of one contestant, and what else the machine did meanwhile."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

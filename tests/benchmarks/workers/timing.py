@@ -1,7 +1,5 @@
 """The length and number of benchmark runs, which variables of `make bench` can change."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 

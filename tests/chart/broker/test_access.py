@@ -1,7 +1,5 @@
 """What the workers' logins may do on a real broker, and a worker with a login of its own."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from pathlib import Path

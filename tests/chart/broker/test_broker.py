@@ -1,7 +1,5 @@
 """The broker's rendered configuration: memory, clustering and queues."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

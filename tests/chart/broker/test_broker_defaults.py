@@ -1,7 +1,5 @@
 """Defaults of the broker that other charts get wrong."""
 
-from __future__ import annotations
-
 from chartproof import Release
 from tests.support.reconciler_pod import pod_spec
 

@@ -1,7 +1,5 @@
 """The broker pod's probes, extra ports and Erlang settings."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

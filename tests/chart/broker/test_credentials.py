@@ -1,7 +1,5 @@
 """How passwords and the Erlang cookie are generated, kept and passed to the pods."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 from urllib.parse import unquote, urlsplit

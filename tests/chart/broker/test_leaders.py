@@ -1,7 +1,5 @@
 """Queue leaders spread evenly over three real brokers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

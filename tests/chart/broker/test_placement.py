@@ -1,7 +1,5 @@
 """The brokers' scheduling, volumes and Services, and what the values add to their pods."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Which ports the broker exposes outside the cluster, and through which Service."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

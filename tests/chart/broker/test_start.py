@@ -1,7 +1,5 @@
 """What start.sh and join.sh do before RabbitMQ starts."""
 
-from __future__ import annotations
-
 import os
 import resource
 import subprocess

@@ -1,7 +1,5 @@
 """start.sh explains a certificate that doesn't work between brokers."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """With TLS on, every listener of the broker is encrypted, and every client verifies it."""
 
-from __future__ import annotations
-
 import json
 import re
 import ssl

@@ -1,7 +1,5 @@
 """broker.advancedConfig goes into ConfigMaps, so it must hold no password."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.chart.support.refusals import refusals

@@ -1,7 +1,5 @@
 """An error's advice is safe to follow, or it says what following it costs."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.chart.support.refusals import refusals

@@ -1,7 +1,5 @@
 """The few RabbitMQ rules that the chart checks itself. All others are left to the broker."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An image that can't boot with the chart's configuration is refused before the install."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Upgrades that change what all brokers must agree on: the cookie, TLS between them, and its CA."""
 
-from __future__ import annotations
-
 from textwrap import fill
 from typing import Any
 

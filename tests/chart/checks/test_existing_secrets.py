@@ -1,7 +1,5 @@
 """The chart refuses an existing Secret that lacks keys, and a competing MQ_URL."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A mistake in the broker's configuration is refused, or goes away with the value that made it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

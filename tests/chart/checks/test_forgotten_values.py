@@ -1,7 +1,5 @@
 """An upgrade that omits a values file removes no brokers, and keeps their Erlang cookie."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from typing import Any

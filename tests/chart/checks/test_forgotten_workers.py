@@ -1,7 +1,5 @@
 """An upgrade that omits a values file doesn't start the samples in place of the user's workers."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

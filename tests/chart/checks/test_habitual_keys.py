@@ -1,7 +1,5 @@
 """A key from another chart is refused with the name of our key, by Helm 3 and 4."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from pathlib import Path

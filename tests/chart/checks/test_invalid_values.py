@@ -1,7 +1,5 @@
 """Invalid values fail the render, with all errors at once. Each error names the values at fault."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof import ValuesError

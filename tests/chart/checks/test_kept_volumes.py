@@ -1,7 +1,5 @@
 """Volumes outlive their release, and no install or upgrade strands the messages on them."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

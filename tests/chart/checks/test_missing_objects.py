@@ -1,7 +1,5 @@
 """An upgrade is refused if a ready broker's new pod would wait for a Secret or ConfigMap."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An upgrade of a release that already runs RabbitMQ from another chart."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Values with which a pod can't start are refused, and their harmless twins are accepted."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The chart refuses an entry of `policies` that would defeat its protection of a queue."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Mistaken quantities are refused, and the defaults fit a LimitRange or a quota."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

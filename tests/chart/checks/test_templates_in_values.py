@@ -1,7 +1,5 @@
 """Helm's templates in values work, and those that are meant for another program are refused."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

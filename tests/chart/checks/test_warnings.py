@@ -1,7 +1,5 @@
 """Each risky value gets exactly one warning in NOTES.txt, and safe values get none."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """The hook that checks the code in the values before an install or upgrade."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The pod with which `helm test` publishes and consumes a message as the first worker."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What holds for all hooks: their order, their names, and which ones a rollback runs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The hook in which RabbitMQ reads its new configuration: when it runs, and what it refuses."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

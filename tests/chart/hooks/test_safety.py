@@ -1,7 +1,5 @@
 """The guard hooks of upgrades, rollbacks and scale-downs, and other safety settings."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """What the chart renders for Argo CD, which has no `lookup`. tests/cluster runs a real one."""
 
-from __future__ import annotations
-
 import pytest
 
 from admin.guard.__main__ import main

@@ -1,7 +1,5 @@
 """Every object names its namespace, because tools that only render don't add one."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

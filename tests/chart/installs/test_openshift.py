@@ -1,7 +1,5 @@
 """OpenShift assigns user and group ids, and refuses a pod that names others."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

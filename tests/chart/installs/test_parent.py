@@ -1,7 +1,5 @@
 """The chart as a subchart. Two aliases of it in one parent don't conflict."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """The same values mean the same in a clone, and in the chart that the release workflow packages."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An upgrade changes what it must, and nothing that Kubernetes would refuse to change."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Iterator

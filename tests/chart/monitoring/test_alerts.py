@@ -1,7 +1,5 @@
 """Each alert fires on its own failure, and none fires on a healthy release."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections import ChainMap

@@ -1,7 +1,5 @@
 """Alerts and dashboards query only metrics and labels that a real broker and workers export."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Monitors, alerts and dashboards."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What the documentation of Istio and Linkerd asks for under strict mTLS. No mesh runs here."""
 
-from __future__ import annotations
-
 import pytest
 
 from chartproof import Release

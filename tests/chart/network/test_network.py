@@ -1,7 +1,5 @@
 """Network policies, the Ingress and the HTTPRoute."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A long `timeoutSeconds` raises the time for which RabbitMQ waits for an acknowledgement."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What becomes of messages that fail, on a real broker under the chart's definitions."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """`queueDefaults`, the entries of `queues`, and their bindings."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A queue's policy and its consumer's variables agree on what happens to a failed message."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What the chart renders and refuses for a release that declares queues on a shared broker."""
 
-from __future__ import annotations
-
 import base64
 import json
 from typing import Any

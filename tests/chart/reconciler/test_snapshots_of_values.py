@@ -1,7 +1,5 @@
 """A team's snapshot test of its own values shows the queues, but no password."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Queues, exchanges, bindings, policies and users, from the values to a broker that has them."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Reads the broker's settings from a rendered release."""
 
-from __future__ import annotations
-
 import re
 
 from chartproof import Release

@@ -1,7 +1,5 @@
 """The Secrets that a release renders, or finds in the cluster."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 

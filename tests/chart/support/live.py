@@ -1,7 +1,5 @@
 """Describes the cluster in which a rendered release runs, for the checks of an upgrade."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from typing import Any

@@ -1,7 +1,5 @@
 """Collects the metrics that real brokers and workers export, and the chart's queries on them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Parent charts that include our chart as a subchart."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The pods of a release, and what PodSecurity "restricted" asks of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads the errors with which the chart refuses invalid values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A real RabbitMQ, started by the chart's start.sh and configured by the chart's reconciler."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Walks through the chart's values.schema.json."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads a worker's pod and settings from a rendered release."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

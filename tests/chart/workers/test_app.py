@@ -1,7 +1,5 @@
 """`workers values` describes an app, and the chart runs what it describes."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

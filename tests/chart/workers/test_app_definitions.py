@@ -1,7 +1,5 @@
 """`workers definitions` prints what the chart declares, and RabbitMQ imports it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

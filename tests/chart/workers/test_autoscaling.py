@@ -1,7 +1,5 @@
 """Autoscalers, KEDA's login, and disruption budgets."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from typing import Any

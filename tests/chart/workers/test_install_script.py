@@ -1,7 +1,5 @@
 """The init container's script, with real pip and an index on loopback."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import os

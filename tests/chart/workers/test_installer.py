@@ -1,7 +1,5 @@
 """Workers without an image, and workerDefaults.code.files."""
 
-from __future__ import annotations
-
 import base64
 import shutil
 from pathlib import Path

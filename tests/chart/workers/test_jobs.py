@@ -1,7 +1,5 @@
 """A producer whose source ends is a Job."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A user's image may have an older or a newer library than the chart. See CONTRIBUTING.md."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

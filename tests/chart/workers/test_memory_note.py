@@ -1,7 +1,5 @@
 """The notes name each worker that runs the user's code with a memory limit that it didn't set."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Workers with `framework: none`, which run their image's own program."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pika

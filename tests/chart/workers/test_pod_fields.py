@@ -1,7 +1,5 @@
 """Kubernetes' own fields reach the pods that need them, and no others."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

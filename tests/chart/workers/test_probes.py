@@ -1,7 +1,5 @@
 """The chart's timings belong to its own probes, and not to a probe with another handler."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A pod of the old revision meets the ConfigMaps of an upgrade that has failed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

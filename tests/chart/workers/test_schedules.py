@@ -1,7 +1,5 @@
 """Each entry of `schedules` is a CronJob that publishes a run with `workers tick`."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A Python worker has no variable MQ_URL, so the notes warn about a reference to it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The values for Vault's agent injector in the guide to Secrets."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

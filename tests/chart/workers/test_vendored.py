@@ -1,7 +1,5 @@
 """The chart's copy of `workers` matches apps/, and the pins match the declared dependencies."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

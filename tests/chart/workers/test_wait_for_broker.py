@@ -1,7 +1,5 @@
 """The init container of a worker with `framework: none`, against a real broker."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

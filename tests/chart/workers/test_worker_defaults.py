@@ -1,7 +1,5 @@
 """How a worker's own values combine with workerDefaults."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Which image a pod runs, and what the chart says if nodes cannot pull it."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The objects of a worker, and what the values add to its pods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

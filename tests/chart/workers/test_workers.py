@@ -1,7 +1,5 @@
 """The settings, image and virtual host that the values give a worker."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What keeps large charts quick to lint, and their snapshots short."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """The progress line, on a pseudo-terminal."""
 
-from __future__ import annotations
-
 import os
 import pty
 import re

@@ -1,7 +1,5 @@
 """`make drills ONLY=batches`: on a real Kubernetes, nothing that is stopped counts as done."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

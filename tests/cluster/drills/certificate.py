@@ -1,7 +1,5 @@
 """`make drills`: a company's certificate lacks the pods' names, and its user follows the advice."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`make drills`: a release of real size grows, restarts and shrinks under traffic."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from pathlib import Path

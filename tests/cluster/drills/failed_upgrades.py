@@ -1,7 +1,5 @@
 """`make drills`: an upgrade of the workers fails under traffic, and is left standing."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

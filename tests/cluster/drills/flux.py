@@ -1,7 +1,5 @@
 """`make drills ONLY=flux`: the HelmRelease of the GitOps guide, under Flux's helm-controller."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """`make drills ONLY=under_argo_cd`: changes, mistakes and their reverts under a real Argo CD."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager

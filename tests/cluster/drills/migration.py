@@ -3,8 +3,6 @@
 Run pytest with -s to see each step's output and the message counts.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator

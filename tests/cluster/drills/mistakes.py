@@ -1,7 +1,5 @@
 """`make drills`: the broker's rows of the table in docs/operations/upgrade.md, under traffic."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`make drills`: a release of an earlier version upgrades to today's, with all that it holds."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

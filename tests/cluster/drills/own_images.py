@@ -1,7 +1,5 @@
 """`make drills`: programs that follow own-images.md and broker-only.md in getting-started/."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

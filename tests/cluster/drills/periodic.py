@@ -1,7 +1,5 @@
 """`make drills ONLY=periodic`: schedules and migrations on a real Kubernetes."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

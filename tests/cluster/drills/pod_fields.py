@@ -1,7 +1,5 @@
 """`make drills ONLY=pod_fields`: hostAliases, hooks and a parent's storage class on a cluster."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """`make drills`: a forgotten values file and a changed queue argument, each with a backlog."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

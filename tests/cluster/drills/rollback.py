@@ -3,8 +3,6 @@
 Each test then checks that the runbook clears that state.
 """
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`make drills`: a publisher sends a new message type before the workers can handle it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 These drills take too long for `make test-all`. Run them after changing those pages or the brokers.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tarfile

@@ -1,7 +1,5 @@
 """`make drills`: docs/guides/chart/shared-broker.md, with a failing handler and with KEDA."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

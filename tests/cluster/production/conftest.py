@@ -1,7 +1,5 @@
 """Installs the production profile as the docs say, and then turns on network policies."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """With NetworkPolicies enforced, the release still works, and other pods can't reach it."""
 
-from __future__ import annotations
-
 import pytest
 from kr8s.objects import Pod
 

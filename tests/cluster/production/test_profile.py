@@ -1,7 +1,5 @@
 """The production profile uses only TLS, and loses no message in faults and upgrades."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from math import inf

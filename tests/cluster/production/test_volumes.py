@@ -1,7 +1,5 @@
 """An uninstall keeps the volumes, and a new release of the same name finds their messages."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

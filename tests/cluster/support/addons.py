@@ -4,8 +4,6 @@ Each is built from its Go module and installed from the manifests in that module
 uninstalled before the cluster is deleted.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tempfile

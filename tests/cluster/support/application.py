@@ -1,7 +1,5 @@
 """Deploys the Argo CD Application of docs/guides/chart/gitops.md, and commits changes to it."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """A real Argo CD, without its UI: Redis, the repository server and the controller as processes."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """A producer's Job on the cluster: its pods, and the messages that it has published."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """A PostgreSQL server in a release's namespace."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 from pathlib import Path

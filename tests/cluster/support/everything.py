@@ -1,7 +1,5 @@
 """Creates the objects and images that chart/ci/everything-on-values.yaml expects in a cluster."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs Flux's real helm-controller as a process, with a stand-in for its source-controller."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

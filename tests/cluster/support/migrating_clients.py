@@ -3,8 +3,6 @@
 The script takes a function's name and a JSON list of its arguments, and prints the result as JSON.
 """
 
-from __future__ import annotations
-
 import json
 import socket
 import sys

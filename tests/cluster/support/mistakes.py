@@ -1,7 +1,5 @@
 """The mistakes in the table of docs/operations/upgrade.md, and a client that makes them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Streaming logs through the kubelet would cost CPU time for each line, and would 
 cuts the node off.
 """
 
-from __future__ import annotations
-
 import glob
 import threading
 import time

@@ -1,7 +1,5 @@
 """Starts a test cluster of three nodes, and loads the chart's images into it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

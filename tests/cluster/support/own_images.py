@@ -1,7 +1,5 @@
 """Builds the two images of docs/getting-started/own-images.md, and an image of a Go program."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """A Python package index inside the cluster, whose nodes have no route outside."""
 
-from __future__ import annotations
-
 import tarfile
 import tempfile
 

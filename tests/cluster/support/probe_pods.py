@@ -1,7 +1,5 @@
 """Pods outside any release, from which tests check which of a release's ports are reachable."""
 
-from __future__ import annotations
-
 from kr8s.objects import Pod
 
 from devcluster.engine import Cluster

@@ -1,7 +1,5 @@
 """Runs the commands of a documentation page against a cluster."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass

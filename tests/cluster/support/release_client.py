@@ -1,7 +1,5 @@
 """Runs Helm and kubectl against one release in the test cluster."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

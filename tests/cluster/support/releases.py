@@ -1,7 +1,5 @@
 """Helpers to install, inspect and remove releases in the test cluster, with the real Helm CLI."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from collections import Counter

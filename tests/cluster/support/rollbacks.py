@@ -1,7 +1,5 @@
 """What the tests and the drills of `helm rollback` share."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

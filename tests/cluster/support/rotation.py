@@ -1,7 +1,5 @@
 """Changes the workers' password while messages flow."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from devcluster.release.helm import Target

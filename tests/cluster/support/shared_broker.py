@@ -1,7 +1,5 @@
 """Helpers for the test and the drill that follow docs/guides/chart/shared-broker.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Shared fixtures for the tests of sessions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

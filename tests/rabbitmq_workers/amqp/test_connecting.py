@@ -1,7 +1,5 @@
 """Connect timeouts, and failover to another host."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """How long a worker waits between attempts, and which host it tries next."""
 
-from __future__ import annotations
-
 import errno
 import socket
 from collections import Counter

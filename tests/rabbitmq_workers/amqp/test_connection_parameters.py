@@ -1,7 +1,5 @@
 """`connection_parameters` connects a team's own pika code with the worker's settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from uuid import uuid4

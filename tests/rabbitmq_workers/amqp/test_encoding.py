@@ -1,7 +1,5 @@
 """`publish` sends what pydantic writes, and refuses secrets and what AMQP can't carry."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta

@@ -1,7 +1,5 @@
 """How connection errors are classified."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

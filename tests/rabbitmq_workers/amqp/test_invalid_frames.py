@@ -1,7 +1,5 @@
 """A server that sends invalid frames ends the session quickly, with a readable error."""
 
-from __future__ import annotations
-
 import pytest
 
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session

@@ -1,7 +1,5 @@
 """Hundreds of reconnects leak nothing."""
 
-from __future__ import annotations
-
 import gc
 import logging
 import threading

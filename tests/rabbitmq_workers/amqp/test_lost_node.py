@@ -1,7 +1,5 @@
 """A broker whose node is lost answers no packet. A broker that is only slow or blocked does."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import re

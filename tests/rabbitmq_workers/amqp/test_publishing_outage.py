@@ -1,7 +1,5 @@
 """A publish that fails says why in its exception, and leaves the program's log alone."""
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import sys

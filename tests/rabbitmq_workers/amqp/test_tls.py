@@ -1,7 +1,5 @@
 """TLS: a worker connects only to a broker that it trusts."""
 
-from __future__ import annotations
-
 import ssl
 from pathlib import Path
 from typing import Any

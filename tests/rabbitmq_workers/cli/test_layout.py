@@ -1,7 +1,5 @@
 """The commands work in a project's root, wherever it keeps its modules."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

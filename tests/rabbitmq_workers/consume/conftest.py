@@ -1,7 +1,5 @@
 """Runs apps, given as source text, on the shared broker."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass, field

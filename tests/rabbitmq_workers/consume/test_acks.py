@@ -1,7 +1,5 @@
 """Acks in any order of completion, and their audit lines."""
 
-from __future__ import annotations
-
 import json
 import signal
 from collections import Counter

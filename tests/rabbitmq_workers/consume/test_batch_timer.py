@@ -1,7 +1,5 @@
 """A timer ends a partial batch's wait. Without the timer, the batch waits for the next tick."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 from tests.rabbitmq_workers.fake_queue import FakeSession, consume

@@ -1,7 +1,5 @@
 """What a worker logs about its handlers' calls: each success, and failures in proportion."""
 
-from __future__ import annotations
-
 import json
 import logging
 from typing import Any

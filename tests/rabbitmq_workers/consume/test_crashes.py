@@ -1,7 +1,5 @@
 """Messages that kill the process, or that would fill its memory."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from functools import partial
 from itertools import accumulate

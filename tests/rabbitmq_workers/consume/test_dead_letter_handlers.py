@@ -1,7 +1,5 @@
 """A handler on NAME.dead, which has no dead-letter queue behind it, loses no message."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

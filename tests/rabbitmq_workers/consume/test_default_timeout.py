@@ -1,7 +1,5 @@
 """A handler that sets no timeout gets the default, so a hang can't stop its queue for good."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

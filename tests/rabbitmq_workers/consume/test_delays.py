@@ -1,7 +1,5 @@
 """Delays, Retry, shutdowns and schema changes, on real brokers."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Batches, deadlines, processes and retries, with a real broker."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """`Message.is_last_attempt`, in the real consumer and under MemoryBroker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The guide's advice for long jobs keeps quick ones from waiting behind them. On a real broker."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

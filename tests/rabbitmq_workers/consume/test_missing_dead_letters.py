@@ -1,7 +1,5 @@
 """A message whose dead letter can't be published is rejected only if that loses nothing."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A batch handler keeps the order of a queue with a single active consumer, also after failures."""
 
-from __future__ import annotations
-
 import signal
 from contextlib import ExitStack, closing
 from random import Random

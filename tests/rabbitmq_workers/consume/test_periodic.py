@@ -1,7 +1,5 @@
 """A periodic handler runs for each message that isn't stale, with the usual retries."""
 
-from __future__ import annotations
-
 import time
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

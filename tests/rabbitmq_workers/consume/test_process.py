@@ -1,7 +1,5 @@
 """Several consumers in one process, on a real broker."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

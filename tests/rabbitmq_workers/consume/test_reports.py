@@ -1,7 +1,5 @@
 """Which source line a failure report points to."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Handlers that don't end at their timeout, on a real broker."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The retry policy, and how a failed batch runs again."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Jobs that outlast a shutdown go to the next worker, and don't become dead letters."""
 
-from __future__ import annotations
-
 import signal
 from typing import Any
 

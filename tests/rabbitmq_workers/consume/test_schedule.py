@@ -1,7 +1,5 @@
 """`workers schedule` on a real broker, with a clock that only the test moves."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 from datetime import UTC, datetime, timedelta

@@ -3,8 +3,6 @@
 For a long run, set SEQUENCES to the number of examples.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import time

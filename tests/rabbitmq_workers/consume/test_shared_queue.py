@@ -1,7 +1,5 @@
 """Several handlers on one queue, on a real broker."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from pathlib import Path

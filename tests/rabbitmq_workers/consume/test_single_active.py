@@ -1,7 +1,5 @@
 """Two workers on a queue with a single active consumer keep its order."""
 
-from __future__ import annotations
-
 import json
 import signal
 import time

@@ -1,7 +1,5 @@
 """A periodic handler that is still running takes no second slot, and its next run isn't lost."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """A consumer warns about queues that lose messages, and refuses a stream."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

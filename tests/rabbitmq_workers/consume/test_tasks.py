@@ -1,7 +1,5 @@
 """Tasks on a real broker: in each pool, and across a deploy that changes them."""
 
-from __future__ import annotations
-
 import runpy
 from collections.abc import Iterator
 from datetime import date

@@ -1,7 +1,5 @@
 """A periodic run that waits for its handler neither resets nor raises its delivery count."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from contextlib import closing

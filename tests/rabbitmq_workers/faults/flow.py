@@ -1,7 +1,5 @@
 """Messages that flow from producers to consumers while a test breaks something in between."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Set
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 UNNOTICED names the scripts whose data a client may ignore, so that it keeps waiting.
 """
 
-from __future__ import annotations
-
 import random
 import struct
 

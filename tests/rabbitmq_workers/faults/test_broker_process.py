@@ -1,7 +1,5 @@
 """The broker ends, stops or freezes, and comes back."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.rabbitmq_workers.faults.flow import Flow

@@ -1,7 +1,5 @@
 """Workers on a cluster of three brokers, which are restarted, killed or partitioned."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

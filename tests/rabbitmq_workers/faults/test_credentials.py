@@ -1,7 +1,5 @@
 """The password changes while workers run."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

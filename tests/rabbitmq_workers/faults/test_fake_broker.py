@@ -1,7 +1,5 @@
 """A server at the broker's address sends invalid frames."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from time import sleep
 

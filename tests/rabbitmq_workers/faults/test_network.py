@@ -1,7 +1,5 @@
 """Network faults, injected by a proxy between the workers and the broker."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.rabbitmq_workers.faults.flow import Flow

@@ -1,7 +1,5 @@
 """The queue or its whole virtual host is deleted, and then created again."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The broker runs out of memory: publishers are held back, consumers go on."""
 
-from __future__ import annotations
-
 import signal
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Workers are killed while they work, and handlers fail."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

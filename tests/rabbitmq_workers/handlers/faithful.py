@@ -1,7 +1,5 @@
 """Handlers that log each message and do what its body says, on a real or an in-memory broker."""
 
-from __future__ import annotations
-
 import json
 import time
 

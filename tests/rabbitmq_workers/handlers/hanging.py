@@ -1,7 +1,5 @@
 """An app with a handler that can hang, and messages that measure how long others wait."""
 
-from __future__ import annotations
-
 import logging
 import socket
 import time

@@ -1,7 +1,5 @@
 """A handler whose module breaks the worker, as a bug in the worker itself would."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from rabbitmq_workers import Message

@@ -1,7 +1,5 @@
 """Handlers that do what a body's first word says, and log when they start and end."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """Sources for the tests, loaded by the workers as any user's are."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -1,7 +1,5 @@
 """A source and a handler in a module that sets up OpenTelemetry to print its spans."""
 
-from __future__ import annotations
-
 import logging
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Handlers for the tests, loaded by the workers as any user's are."""
 
-from __future__ import annotations
-
 import ctypes
 import logging
 import multiprocessing

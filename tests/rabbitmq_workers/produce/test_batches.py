@@ -1,7 +1,5 @@
 """A batch finishes, or says that it didn't: the exit code and the log of `workers produce`."""
 
-from __future__ import annotations
-
 import signal
 import socket
 from pathlib import Path

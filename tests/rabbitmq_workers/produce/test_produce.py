@@ -1,7 +1,5 @@
 """`workers produce`: its sources, its rate, and how it ends."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from math import inf
 from pathlib import Path

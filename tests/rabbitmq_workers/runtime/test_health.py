@@ -1,7 +1,5 @@
 """The liveness and readiness probes."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import closing

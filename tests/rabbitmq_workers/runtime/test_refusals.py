@@ -1,7 +1,5 @@
 """Which refusals by the broker make a worker exit, and which ones it waits out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

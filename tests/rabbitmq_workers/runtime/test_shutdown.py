@@ -1,7 +1,5 @@
 """SIGTERM: finish what is in flight, hand the rest back, exit 0."""
 
-from __future__ import annotations
-
 import signal
 import time
 from typing import Any

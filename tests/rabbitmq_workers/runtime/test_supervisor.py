@@ -1,7 +1,5 @@
 """The reconnect loop, without a broker."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from devcluster.host.forward import free_ports

@@ -1,7 +1,5 @@
 """A worker keeps working when user code changes logging, forks or starts threads."""
 
-from __future__ import annotations
-
 import json
 import logging
 import logging.config

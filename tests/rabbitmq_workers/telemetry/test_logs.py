@@ -1,7 +1,5 @@
 """The log lines."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

@@ -1,7 +1,5 @@
 """Secrets in the text of exceptions."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

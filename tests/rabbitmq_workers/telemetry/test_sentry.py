@@ -1,7 +1,5 @@
 """Errors reach Sentry once, whichever major version of its SDK the app has."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Spans of OpenTelemetry for publishes and for calls of handlers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from typing import Any

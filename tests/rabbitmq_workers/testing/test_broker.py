@@ -1,7 +1,5 @@
 """A whole app in memory."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Iterator

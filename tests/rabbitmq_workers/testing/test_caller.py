@@ -1,7 +1,5 @@
 """Where MemoryBroker runs handlers, and how a test gets its thread or loop back."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import sqlite3

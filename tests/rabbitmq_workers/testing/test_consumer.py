@@ -1,7 +1,5 @@
 """MemoryBroker gives the same results as a real broker."""
 
-from __future__ import annotations
-
 import json
 import logging
 from collections import defaultdict

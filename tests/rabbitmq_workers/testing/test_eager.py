@@ -1,7 +1,5 @@
 """`MemoryBroker(eager=True)`, for tests that were written for Celery's `task_always_eager`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

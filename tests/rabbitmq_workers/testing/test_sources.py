@@ -1,7 +1,5 @@
 """MemoryBroker runs a source as `workers produce` does."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """MemoryBroker routes and refuses like a RabbitMQ with the app's definitions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from typing import TYPE_CHECKING, Any, NamedTuple

@@ -1,7 +1,5 @@
 """A chart on disk, read once."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """`chartproof coverage`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from enum import StrEnum

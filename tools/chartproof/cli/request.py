@@ -1,7 +1,5 @@
 """The `helm template` options that `render` and `lint` share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import wraps

@@ -85,7 +85,7 @@ class Change:
     is_refused: bool = False
     is_routine: bool = False
 
-    def as_routine(self) -> "Change":
+    def as_routine(self) -> Change:
         """Mark the change as routine, so that it needs no version bump.
 
         Its changed fields are listed by name only, because their values vary between upgrades.

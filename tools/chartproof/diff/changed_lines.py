@@ -27,7 +27,7 @@ class Lines(NamedTuple):
     last: int
     is_removed: bool
 
-    def starts_like(self, other: "Lines") -> bool:
+    def starts_like(self, other: Lines) -> bool:
         """Return whether two ranges begin at the same line of the same file and chart version."""
         return self._replace(last=other.last) == other
 

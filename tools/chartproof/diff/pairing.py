@@ -48,7 +48,7 @@ class Resource:
     body: Any
 
     @classmethod
-    def from_manifest(cls, manifest: Manifest) -> "Resource":
+    def from_manifest(cls, manifest: Manifest) -> Resource:
         """Parse a manifest. Raises ManifestError."""
         return cls(manifest, with_string_data_merged(manifest.body))
 

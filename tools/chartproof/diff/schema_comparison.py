@@ -3,8 +3,6 @@
 Supports drafts 7 and 2020-12. Patterns and combinations such as anyOf are tested with samples.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

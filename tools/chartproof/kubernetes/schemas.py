@@ -43,13 +43,13 @@ class Violation(NamedTuple):
     names: tuple[str, ...] = ()
 
     @classmethod
-    def unknown_field(cls, path: FieldPath, name: str, known: Iterable[str]) -> "Violation":
+    def unknown_field(cls, path: FieldPath, name: str, known: Iterable[str]) -> Violation:
         """Report a field that the map at `path` can't have."""
         problem = f"unknown field {name!r}"
         return cls((*path, name), problem, nearest(name, known), ProblemKind.UNKNOWN_FIELD)
 
     @classmethod
-    def missing_fields(cls, path: FieldPath, names: Sequence[str]) -> "Violation":
+    def missing_fields(cls, path: FieldPath, names: Sequence[str]) -> Violation:
         """Report the required fields that the map at `path` lacks."""
         problem = f"lacks {', '.join(names)}"
         return cls(path, problem, kind=ProblemKind.MISSING_FIELD, names=tuple(names))

@@ -1,7 +1,5 @@
 """The baseline: known findings that don't fail a run."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Lint findings."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 from collections.abc import Iterable

@@ -60,7 +60,7 @@ class Archive:
             # excessive size.
             helm_sdk.metadata(other)
             return unpack_files(other) == unpack_files(self.content)
-        except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
+        except helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error:
             return False
 
     def conflict_error(self, where: Path | str, published_digest: str) -> ChartproofError:

@@ -1,7 +1,5 @@
 """Follows the logs of many pods, or many files, at once."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress

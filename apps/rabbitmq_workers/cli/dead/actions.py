@@ -1,7 +1,5 @@
 """The actions of `workers dead`. Each one's docstring is its help."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

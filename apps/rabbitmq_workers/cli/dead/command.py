@@ -1,7 +1,5 @@
 """The `workers dead` command: its arguments, and how it opens the dead-letter queue."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -1,7 +1,5 @@
 """What dead letters say about their failures: plain data for --json, and lines for people."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """Reads a queue's messages, and requeues in their order those that the caller doesn't remove."""
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from collections.abc import Hashable, Iterator

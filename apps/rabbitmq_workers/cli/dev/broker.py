@@ -1,7 +1,5 @@
 """The RabbitMQ that `workers dev` starts: in Docker or Podman, or else from this repository."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Declares what `workers definitions` prints, on the broker of `workers dev`."""
 
-from __future__ import annotations
-
 import base64
 import json
 import logging

@@ -1,7 +1,5 @@
 """The process that `workers dev` restarts: it declares an app's queues, then runs the app."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """The files of an app's folder, for the chart's `workerDefaults.code.files`."""
 
-from __future__ import annotations
-
 import glob
 import json
 import math
@@ -396,7 +394,7 @@ def _read_text(file: Path, status: os.stat_result, decode: Callable[[bytes], str
 
     try:
         text = decode(file.read_bytes())
-    except (ValueError, SyntaxError, LookupError):  # The last two are for a module's encoding.
+    except ValueError, SyntaxError, LookupError:  # The last two are for a module's encoding.
         raise _CannotShipError("it is not UTF-8 text") from None
 
     if "\0" in text:

@@ -1,7 +1,5 @@
 """The `workers values` command."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shlex

@@ -1,7 +1,5 @@
 """Derives the chart's values from an app, and writes them as YAML."""
 
-from __future__ import annotations
-
 import re
 import sys
 from typing import Any

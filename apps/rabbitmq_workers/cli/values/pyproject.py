@@ -4,8 +4,6 @@ pip ignores the settings of tools such as uv. If such a setting says where a pac
 pods would install whatever has that name on PyPI. So that project must export a requirements.txt.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
@@ -117,7 +115,7 @@ def _read_dependencies(folder: Path) -> list[Requirement]:
     for index, line in enumerate(_read(folder, "project.dependencies", [])):
         try:
             requirements.append(Requirement(line))
-        except (InvalidRequirement, TypeError):  # Don't quote the line: it may hold a password.
+        except InvalidRequirement, TypeError:  # Don't quote the line: it may hold a password.
             raise ConfigError(
                 f"{PYPROJECT} has an invalid requirement at project.dependencies[{index}]. Write"
                 " it like 'httpx>=0.28'."

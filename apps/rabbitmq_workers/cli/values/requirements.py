@@ -1,7 +1,5 @@
 """Dependency lists: the files that they refer to, and the lines that don't belong in a pod."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from pathlib import PurePosixPath

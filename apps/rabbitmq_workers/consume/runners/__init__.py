@@ -1,7 +1,5 @@
 """Runners call handlers off the I/O thread: in threads, as asyncio tasks or in processes."""
 
-from __future__ import annotations
-
 from rabbitmq_workers.consume.runners.asyncio import AsyncRunner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop

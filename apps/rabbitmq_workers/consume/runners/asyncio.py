@@ -1,7 +1,5 @@
 """Runs async handlers as tasks on one event loop."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """What all runners share: jobs go in, outcomes come out."""
 
-from __future__ import annotations
-
 import logging
 from abc import ABC, abstractmethod
 from collections import deque

@@ -1,7 +1,5 @@
 """The event loop that awaits async handlers."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging
@@ -169,7 +167,7 @@ class EventLoop:
                     " cancelled. Check that your code doesn't swallow CancelledError."
                 )
                 logs.event("left_running", logging.WARNING, detail=detail)
-            except (CancelledError, asyncio.CancelledError, RuntimeError):
+            except CancelledError, asyncio.CancelledError, RuntimeError:
                 pass  # User code has cancelled the clean-up task, or closed the loop.
 
         self._closed = True

@@ -1,7 +1,5 @@
 """From messages to results: choose the handler, decode, enter the context, call, and report."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from contextlib import (

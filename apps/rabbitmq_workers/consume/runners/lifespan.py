@@ -1,7 +1,5 @@
 """Runs an app's lifespan beside its handlers."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import AbstractAsyncContextManager, suppress

@@ -1,7 +1,5 @@
 """Runs handlers in child processes, for CPU-bound work and code that may crash."""
 
-from __future__ import annotations
-
 import math
 import os
 import select
@@ -139,7 +137,7 @@ class Process:
         """Wait until the child has opened its lifespan. Raises ConfigError or LifespanError."""
         try:
             error: WorkersError | None = self._connection.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             raise ConfigError(f"MQ_HANDLER={self._settings.handler}: {self._clean_up()}") from None
 
         if error:
@@ -169,7 +167,7 @@ class Process:
         try:
             self._connection.send((invocation.name, messages))
             failures = self._wait_for_failures(invocation)
-        except (EOFError, OSError):
+        except EOFError, OSError:
             raise ProcessCrashError(self._clean_up()) from None
 
         return {messages[index]: failure for index, failure in failures.items()}

@@ -1,7 +1,5 @@
 """A second connection to a handler's process, which answers even while the handler runs."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable
 from contextlib import suppress

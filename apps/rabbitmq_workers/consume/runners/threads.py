@@ -1,7 +1,5 @@
 """Runs plain handlers in threads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from threading import Thread

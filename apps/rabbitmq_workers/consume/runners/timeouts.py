@@ -1,7 +1,5 @@
 """Handler timeouts: a Deadline interrupts a thread, and a Watch tracks a job and its task."""
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import math

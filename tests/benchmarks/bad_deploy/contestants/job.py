@@ -1,7 +1,5 @@
 """The job that every library runs. It tells the benchmark of its progress through files."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

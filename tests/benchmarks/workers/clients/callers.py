@@ -1,7 +1,5 @@
 """Callers that each wait for a confirm before they publish again, as a web app's requests do."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from threading import Thread

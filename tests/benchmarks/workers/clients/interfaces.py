@@ -1,7 +1,5 @@
 """Each of our ways to send or handle a message, as a user would write it."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Lets a benchmark client measure its own throughput, CPU time and memory."""
 
-from __future__ import annotations
-
 import json
 import os
 import resource

@@ -1,7 +1,5 @@
 """The message of all contestants: 220 bytes of JSON, before a framework's envelope."""
 
-from __future__ import annotations
-
 from pydantic import BaseModel
 
 

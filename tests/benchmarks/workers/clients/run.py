@@ -1,7 +1,5 @@
 """Run one client: `python -m clients.run MODULE FUNCTION [NUMBER]`."""
 
-from __future__ import annotations
-
 import importlib
 import sys
 

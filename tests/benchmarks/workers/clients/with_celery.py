@@ -1,7 +1,5 @@
 """Celery: acknowledging after the task, on a quorum queue."""
 
-from __future__ import annotations
-
 from time import sleep
 from typing import Any
 

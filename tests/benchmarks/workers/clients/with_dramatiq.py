@@ -1,7 +1,5 @@
 """Dramatiq on pika's blocking connection, with confirms on. They are off by default."""
 
-from __future__ import annotations
-
 import os
 from time import sleep
 from typing import Any

@@ -1,7 +1,5 @@
 """Bare pika with the same payload: the baseline for any library that is built on pika."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """Our tasks, with metrics and health checks as in a pod."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -1,7 +1,5 @@
 """`workers dead` lists, shows, redrives and purges dead letters, and loses none."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

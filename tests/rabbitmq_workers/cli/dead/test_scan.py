@@ -1,7 +1,5 @@
 """A scan reads a whole queue and gives it back in order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 

@@ -1,7 +1,5 @@
 """`workers dev` and `workers publish`, run as real processes."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

@@ -1,7 +1,5 @@
 """`workers values` bundles the app's folder."""
 
-from __future__ import annotations
-
 import ast
 import json
 import os

@@ -1,7 +1,5 @@
 """Pods install requirements.txt, or else the dependencies of pyproject.toml."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

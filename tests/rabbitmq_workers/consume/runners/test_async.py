@@ -1,7 +1,5 @@
 """Async handlers, and awaitables that handlers return."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import gc

@@ -1,7 +1,5 @@
 """When and where a lifespan runs, and what happens when it fails."""
 
-from __future__ import annotations
-
 import re
 import signal
 

@@ -1,7 +1,5 @@
 """What holds in every pool: contexts, background tasks and users' metrics. On a real broker."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

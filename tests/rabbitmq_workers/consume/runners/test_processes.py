@@ -1,7 +1,5 @@
 """The child process that runs a handler, tested without a broker or a supervising service."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a failed handler held is freed at once, and what others still need is not."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from typing import Any

@@ -1,7 +1,5 @@
 """How a handler's return or exception becomes each message's result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing, suppress
 from typing import Any

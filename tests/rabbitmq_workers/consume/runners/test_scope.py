@@ -1,7 +1,5 @@
 """Each call of a handler has its own Sentry scope, context variables and log fields."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

@@ -1,7 +1,5 @@
 """A runner's threads and its bookkeeping, without a broker."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from threading import Barrier, Event
 

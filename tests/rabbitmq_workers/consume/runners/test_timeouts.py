@@ -1,7 +1,5 @@
 """A handler that runs for too long is interrupted in its thread, and only there."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

@@ -42,7 +42,7 @@ class Change:
     kind: Kind = field(compare=False)
 
     @classmethod
-    def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> "Change":
+    def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> Change:
         return cls(path, json.dumps(value, separators=(",", ":")), kind)
 
     @property

@@ -176,12 +176,12 @@ class Choices:
             yield f"{'.'.join(map(str, error.instance_path))} {error.schema_path}"
 
     @cached_property
-    def _validator(self) -> "jsonschema_rs.Validator | None":
+    def _validator(self) -> jsonschema_rs.Validator | None:
         if not self._chart.schema:
             return None
         try:
             return jsonschema_rs.validator_for(self._chart.schema, retriever=_refuse_address)
-        except (ValueError, jsonschema_rs.ReferencingError):
+        except ValueError, jsonschema_rs.ReferencingError:
             return None  # The rule helm-accepts-the-schema reports a broken schema.
 
 

@@ -1,7 +1,5 @@
 """The pipelines of template actions, parsed just far enough to tell which values they read."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Mapping

@@ -71,7 +71,7 @@ class Usage:
     _lines: dict[tuple[str, int], list[tuple[Expression, Conditions]]] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, chart: Chart) -> "Usage":
+    def of(cls, chart: Chart) -> Usage:
         """Read a chart's templates."""
         usage = cls()
         folders = tuple(_template_folders(chart))

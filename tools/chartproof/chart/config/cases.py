@@ -1,7 +1,5 @@
 """Test cases: named sets of values and render options."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

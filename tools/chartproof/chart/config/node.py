@@ -1,7 +1,5 @@
 """Typed access to a YAML file, with errors that give the file, line and YAML path."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -6,8 +6,6 @@ permanently removes disabled subcharts from its chart handle, so a chart with su
 logs to file descriptor 2 regardless of the SDK's logging settings.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

@@ -1,7 +1,5 @@
 """A rendered YAML document, parsed lazily."""
 
-from __future__ import annotations
-
 import pickle
 import re
 from collections.abc import Iterator, Sequence

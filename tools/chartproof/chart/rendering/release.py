@@ -1,7 +1,5 @@
 """The result of a render: objects in Helm's install order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, wraps

@@ -1,7 +1,5 @@
 """Readable messages for Helm's schema validation errors."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ Helm would follow any link, so it never gets the folder itself. It gets a tempor
 files that `Workspace` allows.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The keys and list items that a template spells out, nested by their indentation."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The parts of an object, each with its API type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache

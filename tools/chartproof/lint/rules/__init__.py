@@ -5,8 +5,6 @@ The module's name is the rule's id, and its docstring is the documentation. It d
 `SEVERITIES` lists the severities it reports, worst first, and defaults to errors only.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Measuring which branches a chart's cases take."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

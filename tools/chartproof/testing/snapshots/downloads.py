@@ -1,7 +1,5 @@
 """Keeping downloaded charts' files out of snapshots, and finding those charts' versions."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Snapshot file names, which are short and independent of the render order."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The pytest item that checks a case's snapshots."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """A chart's snapshot tests. `chartproof test` and the pytest plugin both run these."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The brokers of a cluster, as one of them sees them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ While the lease is held, the reconciler adds no replica. A scale-down's Job keep
 has timed out, so the hook of the next upgrade or rollback asks the holder to stop.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from time import monotonic, sleep, time
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """What DNS and epmd know about a broker's pod, even if RabbitMQ doesn't answer."""
 
-from __future__ import annotations
-
 import re
 import socket
 

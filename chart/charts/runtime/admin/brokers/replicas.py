@@ -1,7 +1,5 @@
 """Where the replicas of quorum queues and streams are, and how to add and remove one."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence

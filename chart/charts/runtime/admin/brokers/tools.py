@@ -1,7 +1,5 @@
 """Runs RabbitMQ's command-line tools, by sending requests to tools.sh in a sidecar."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from tempfile import TemporaryDirectory

@@ -4,8 +4,6 @@ The reconciler would stop at the same conflicts, but by then the workers run, an
 consume from somebody else's queue.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from admin.common.errors import AdminError, LoginError

@@ -1,7 +1,5 @@
 """One report on the brokers, the queues, the drift and the chart's warnings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The queues' health, for `doctor`. The broker's figures are up to five seconds old."""
 
-from __future__ import annotations
-
 import shlex
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

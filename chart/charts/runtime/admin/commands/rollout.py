@@ -1,7 +1,5 @@
 """Follows the brokers' rollout through DNS, because a hook has no access to the Kubernetes API."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

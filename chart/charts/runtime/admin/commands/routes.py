@@ -1,7 +1,5 @@
 """Finds dead-letter routes that reach no queue, for `doctor`."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ It waits until the broker matches the values, and says why if it doesn't. Helm's
 would only time out.
 """
 
-from __future__ import annotations
-
 from time import monotonic, sleep
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """What the two command lines share: `python3 -m admin` and `python3 -m admin.guard`."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys
@@ -21,7 +19,7 @@ def run_command(parser: argparse.ArgumentParser, argv: Sequence[str] | None) -> 
     except InputError as error:
         sys.stderr.write(f"error: {error}\n")
         return 2
-    except (KeyboardInterrupt, BrokenPipeError):
+    except KeyboardInterrupt, BrokenPipeError:
         return INTERRUPTED
     return 0 if succeeded else 1
 

@@ -4,8 +4,6 @@ A quorum queue keeps a dead letter until the next queue has confirmed it. The fu
 as the management API lists it.
 """
 
-from __future__ import annotations
-
 from admin.common.definitions import Body
 
 COLUMNS = "vhost,name,arguments,effective_policy_definition,messages_dlx"

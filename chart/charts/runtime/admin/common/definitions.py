@@ -1,7 +1,5 @@
 """The objects in a broker, in the format of https://www.rabbitmq.com/docs/definitions."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal
@@ -113,7 +111,7 @@ def matches(pattern: str, name: str) -> bool:
             warnings.simplefilter("error")  # Python only warns of [[:alpha:]], and misreads it.
             signal.setitimer(signal.ITIMER_VIRTUAL, MATCH_SECONDS)
             return re.search(pattern or "^$", name) is not None
-    except (re.error, Warning, TimeoutError, OverflowError, RecursionError, ValueError):
+    except re.error, Warning, TimeoutError, OverflowError, RecursionError, ValueError:
         return True
     finally:
         signal.setitimer(signal.ITIMER_VIRTUAL, 0)

@@ -1,7 +1,5 @@
 """The problems that the commands report, and how they are printed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal

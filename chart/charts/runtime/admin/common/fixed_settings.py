@@ -5,8 +5,6 @@ compares the new values (desired.json), the last revision's (previous.json), and
 difference that the upgrade introduces counts, so that an older one blocks no upgrade and no repair.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

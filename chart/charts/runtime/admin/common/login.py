@@ -1,7 +1,5 @@
 """Logs in to the release's own broker or to an external one, and explains a failure."""
 
-from __future__ import annotations
-
 from admin.common.errors import LoginError
 from admin.common.findings import WAITING, Finding
 from admin.common.management import Management, log_in

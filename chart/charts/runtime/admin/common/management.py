@@ -1,7 +1,5 @@
 """A client for RabbitMQ's management API: https://www.rabbitmq.com/docs/http-api-reference."""
 
-from __future__ import annotations
-
 import json
 import re
 import socket
@@ -220,7 +218,7 @@ def _parse_reason(status: int, payload: bytes) -> str:
     """Return the broker's reason for an error on one line, without the passwords of URLs."""
     try:
         reason = _format_term(json.loads(payload)["reason"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return f"HTTP status {status}; the broker's log may say why"
 
     reason = re.sub(r"(://[^:/@\s]*):\S*@", r"\1:***@", reason)

@@ -1,7 +1,5 @@
 """A pod's configuration: its variables, and the files that templates/reconciler mounts."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
@@ -119,7 +117,7 @@ class Settings:
         """Read release.json. Raises InputError."""
         try:
             release = Release(**json.loads(self.read("release.json")))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             problem = "missing or invalid; run this in the reconciler's pod"
             raise InputError(f"{self.folder / 'release.json'}: {problem}") from None
 

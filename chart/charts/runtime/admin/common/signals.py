@@ -1,7 +1,5 @@
 """Keeps SIGTERM from interrupting a step that must finish."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 It has its own command line, so that its ConfigMap needs only some of the packages.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

@@ -4,8 +4,6 @@ A deleted broker would remain a member: delete two of three, and the last has no
 step starts from what the cluster has now, so a second run finishes an interrupted one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
@@ -269,7 +267,7 @@ class Shrink:
             try:
                 self._lease.renew()
                 return step()
-            except (ApiError, ToolError, UnreachableError):
+            except ApiError, ToolError, UnreachableError:
                 if monotonic() > deadline:
                     raise
             sleep(POLL_INTERVAL)

@@ -3,8 +3,6 @@
 Sources: https://www.rabbitmq.com/docs/upgrade, and the release notes of 4.0.1 and 4.3.0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import closing
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Sends one change to the broker, and describes it for the log."""
 
-from __future__ import annotations
-
 import json
 
 from admin.common.definitions import SECTIONS, Body, Key, key_of

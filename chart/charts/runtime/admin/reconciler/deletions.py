@@ -1,7 +1,5 @@
 """Records the reconciler's deletions, for Helm's hook and `doctor`. A restart clears the log."""
 
-from __future__ import annotations
-
 from time import gmtime, strftime, time
 
 from admin.common.definitions import Body, Key, key_of, of_kind

@@ -4,8 +4,6 @@ RabbitMQ's own feature for this covers only quorum queues, and would add back th
 guard/shrink.py removes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from pathlib import Path

@@ -3,8 +3,6 @@
 Each broker is asked at its own address, because a Service would hide a split cluster.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor

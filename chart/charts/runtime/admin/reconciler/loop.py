@@ -1,7 +1,5 @@
 """Runs the reconciler in a loop, and logs new findings."""
 
-from __future__ import annotations
-
 from threading import Condition, Event
 from time import monotonic, sleep, time
 

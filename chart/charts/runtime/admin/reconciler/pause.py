@@ -1,7 +1,5 @@
 """`pause` and `resume`. The state is in the broker, so it outlives the reconciler's pod."""
 
-from __future__ import annotations
-
 from contextlib import closing, suppress
 from time import gmtime, strftime
 

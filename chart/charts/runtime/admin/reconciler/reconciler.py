@@ -1,7 +1,5 @@
 """One pass of the reconciler: read the desired and the actual state, plan, and apply the plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import closing
 from http import HTTPStatus
@@ -349,7 +347,7 @@ def _find_stuck(api: Management, release: Release, plan: Plan) -> list[Body]:
     """Return the release's queues that hold dead letters. RabbitMQ's own metrics can't tell."""
     try:
         rows = api.get(f"{list_path('queues', release)}?columns={dead_letters.COLUMNS}")
-    except (ApiError, UnreachableError):  # One odd or silent queue must not fail the pass.
+    except ApiError, UnreachableError:  # One odd or silent queue must not fail the pass.
         return []
 
     stuck = filter(dead_letters.count_stuck, rows)

@@ -1,7 +1,5 @@
 """The reconciler's HTTP endpoints: /status, /metrics, /readyz, /matched and /livez."""
 
-from __future__ import annotations
-
 import json
 import socket
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The result of the reconciler's last pass, as the other commands fetch it."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from dataclasses import dataclass

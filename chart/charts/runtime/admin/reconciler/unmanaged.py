@@ -1,7 +1,5 @@
 """Findings for what a plan can only report: leftovers, edits, and settings that can't change."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The actual state: what the broker has, and which of it is this release's."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus

@@ -8,8 +8,6 @@ between releases, and back, without missing a message.
 A queue is "foreign" if another release owns it, or if it was declared by hand or by a client.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from admin.common.definitions import (

@@ -1,7 +1,5 @@
 """Decides which changes must wait because another change failed or was postponed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from admin.common.definitions import ACCESS_KINDS, Body, Definitions, Key, matches

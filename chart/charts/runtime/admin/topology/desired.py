@@ -1,7 +1,5 @@
 """The desired state: desired.json from the chart, and the Secrets that it refers to."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Imports the file in broker.definitions whenever it changes. The values win over the file."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
@@ -47,7 +45,7 @@ def parse_import(text: bytes) -> dict[Key, Body]:
         ]
     except json.JSONDecodeError as error:
         raise ValueError(f"is not JSON: line {error.lineno}: {error.msg}") from None
-    except (ValueError, KeyError, TypeError, AttributeError):
+    except ValueError, KeyError, TypeError, AttributeError:
         raise ValueError("holds no valid definitions") from None
 
     access = {section: document.pop(section, []) for section in IMPORTED_LAST}

@@ -4,8 +4,6 @@ A leftover keeps its dead-letter route, and loses the limits that would drop its
 whose type differs from the values also needs a policy that fits its actual type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from admin.common.definitions import (

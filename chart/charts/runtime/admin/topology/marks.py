@@ -10,8 +10,6 @@ Only an administrator can tag a user. The other marks prevent accidents, not att
 forge one in a virtual host can also delete the object there.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

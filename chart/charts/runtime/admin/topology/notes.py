@@ -5,8 +5,6 @@ exchange to itself, in a virtual host that no other user can enter. An external 
 virtual host, and therefore no notes.
 """
 
-from __future__ import annotations
-
 from admin.common.definitions import EVERYTHING, Body
 from admin.common.management import Management, path
 from admin.common.settings import PRIVATE_VHOST

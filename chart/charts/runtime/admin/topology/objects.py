@@ -1,7 +1,5 @@
 """Turns the values in desired.json into RabbitMQ's queues, exchanges, bindings and policies."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds policies that override the values. A queue obeys one policy and one operator policy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from admin.common.definitions import Body, Key

@@ -1,7 +1,5 @@
 """Computes the changes that turn the actual state into the desired one. It does no I/O."""
 
-from __future__ import annotations
-
 import hashlib
 from base64 import b64decode
 from collections.abc import Iterable, Iterator

@@ -7,8 +7,6 @@ until that limit changes in the values. All other keys are always rewritten.
 The rest of the program knows a policy by its name without the limits, `chart:jobs`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 
