@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, Unpack, get_args
+from typing import Any, Literal, NamedTuple, Unpack, get_args
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.amqp.encoding import check_text
@@ -15,8 +15,7 @@ from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.tasks import TaskDecorator, TaskSpec, attach_sender
 
-Function = TypeVar("Function", bound=Callable[..., object])
-ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
+type ExchangeType = Literal["topic", "direct", "fanout"]
 """The types of exchange that an app can declare."""
 
 DEAD_SUFFIX = ".dead"
@@ -158,7 +157,7 @@ class App:
 
         return register
 
-    def consumer(
+    def consumer[Function: Callable[..., object]](
         self,
         queue: str,
         *,
@@ -233,7 +232,7 @@ class App:
 
         return register
 
-    def periodic(
+    def periodic[Function: Callable[..., object]](
         self,
         schedule: str,
         *,
@@ -320,7 +319,7 @@ class App:
             ConfigError: The name or the type is invalid, or the exchange already has another type.
         """
         _check_binding(name, ())
-        if type not in get_args(ExchangeType):
+        if type not in get_args(ExchangeType.__value__):
             raise ConfigError(
                 f'The exchange {name!r} can\'t have the type {type!r}. Use "topic", "direct" or'
                 ' "fanout".'

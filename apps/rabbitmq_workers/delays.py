@@ -14,11 +14,11 @@ Example:
 from collections.abc import Mapping
 from datetime import timedelta
 from math import ceil
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from rabbitmq_workers.headers import DUE_AT
 
-Duration: TypeAlias = float | timedelta
+type Duration = float | timedelta
 """Seconds, or a timedelta."""
 
 TTL_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21_600}

@@ -12,7 +12,7 @@ from contextlib import (
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from inspect import Parameter
-from typing import Any, TypeAlias, TypeVar, get_args, get_origin
+from typing import Any, TypeVar, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
@@ -23,9 +23,9 @@ from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
 from rabbitmq_workers.runtime import loader
 
-Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
-_ManagerOrGenerator: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
-Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+type Manager = AbstractContextManager[object] | AbstractAsyncContextManager[object]
+type _ManagerOrGenerator = Manager | Iterator[object] | AsyncIterator[object]
+type Lifespan = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 """A function that opens what the handlers share, yields once, and then cleans up.
 
 Pass the function to `App` as `lifespan`. The function takes no arguments, or the app. It may be
@@ -47,7 +47,7 @@ Example:
     app = App(lifespan=lifespan)
     ```
 """
-MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+type MessageContext = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 """A function like a `Lifespan`, which wraps each call of a handler.
 
 Pass the function to `App` or to a decorator as `message_context`. The function takes no arguments,

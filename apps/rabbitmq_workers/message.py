@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import Enum
-from typing import Any, ClassVar, NamedTuple, Protocol, TypeAlias, TypedDict
+from typing import Any, ClassVar, NamedTuple, Protocol, TypedDict
 
 from pika import BasicProperties
 from pydantic import BaseModel
@@ -199,7 +199,7 @@ class Dataclass(Protocol):
     __dataclass_fields__: ClassVar[dict[str, Any]]
 
 
-Payload: TypeAlias = bytes | str | BaseModel | Dataclass | Mapping[str, Any] | list[Any] | Message
+type Payload = bytes | str | BaseModel | Dataclass | Mapping[str, Any] | list[Any] | Message
 """What you can publish. Pydantic writes models, dataclasses, dicts and lists as JSON.
 
 If you publish a `Message`, its body, content type, content encoding and type are forwarded.
@@ -281,7 +281,7 @@ class Publishing:
     negative delay counts as 0."""
 
 
-Body: TypeAlias = Payload | Publishing
+type Body = Payload | Publishing
 """A payload alone, or with properties."""
 
 

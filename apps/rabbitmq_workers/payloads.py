@@ -4,7 +4,7 @@ from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable
 from dataclasses import is_dataclass
 from types import NoneType, UnionType
-from typing import Annotated, Any, NewType, TypeAlias, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, NewType, Union, get_args, get_origin
 
 from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
 
@@ -16,8 +16,7 @@ from rabbitmq_workers.errors import (
 )
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, decode_short_string
 
-Class = TypeVar("Class", bound=type)
-Decoder: TypeAlias = Callable[[Message], object]
+type Decoder = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
 
 TYPE_ATTRIBUTE = "__message_type__"
@@ -32,7 +31,7 @@ ARRAY_ADVICE = (
 )
 
 
-def message_type(name: str) -> Callable[[Class], Class]:
+def message_type[Class: type](name: str) -> Callable[[Class], Class]:
     """Return a decorator that sets the message type of a pydantic model or a dataclass.
 
     By default, a message's type is the name of its class. With this decorator, you can rename the

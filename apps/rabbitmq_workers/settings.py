@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Annotated, Any, ClassVar, Literal, TypeVar
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import (
     AfterValidator,
@@ -36,7 +36,6 @@ SECRETS = {"MQ_URL", "MQ_PASSWORD"}
 SECRET_FILE_FIELDS = ("url", "username", "password")
 QUEUES_EXAMPLE = '{"orders": {"MQ_RETRIES": 5}, "mails": {}}'
 
-Model = TypeVar("Model", bound=BaseModel)
 File = Annotated[Path, AfterValidator(Path.absolute)]
 """A path that is made absolute, since a handler's module may change the working directory."""
 
@@ -270,7 +269,7 @@ def as_text(value: object) -> str:
     return str(value)
 
 
-def load_settings(
+def load_settings[Model: BaseModel](
     model: type[Model], environ: Mapping[str, str] = os.environ
 ) -> tuple[ConnectionSettings, Model]:
     """Read the connection's settings and a command's. Raises ConfigError with every problem."""
@@ -391,7 +390,7 @@ def _collect(problems: list[str]) -> Iterator[None]:
         problems.append(str(error))
 
 
-def _validate(model: type[Model], given: Mapping[str, Any]) -> Model:
+def _validate[Model: BaseModel](model: type[Model], given: Mapping[str, Any]) -> Model:
     try:
         return model.model_validate(given)
     except ValidationError as error:

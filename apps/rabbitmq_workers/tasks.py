@@ -10,12 +10,9 @@ from inspect import Parameter
 from typing import (
     Any,
     Concatenate,
-    Generic,
     NotRequired,
-    ParamSpec,
     Protocol,
     TypedDict,
-    TypeVar,
     Unpack,
     get_args,
     overload,
@@ -41,10 +38,6 @@ from rabbitmq_workers.message import Message, Properties
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
 from rabbitmq_workers.runtime import loader
-
-Sent = ParamSpec("Sent")
-Called = ParamSpec("Called")
-Returned = TypeVar("Returned")
 
 SIMPLE_TYPES = (bool, int, float, str)
 """A task's parameter needs no annotation if its default has one of these types."""
@@ -109,7 +102,7 @@ class TaskSpec(HandlerSpec):
         return resolve_annotation(self.function, parameters[0]) is Message
 
 
-class TaskSender(Generic[Sent]):
+class TaskSender[**Sent]:
     """Sends calls of one task to its queue."""
 
     def __init__(self, queue: str, spec: TaskSpec, options: SendOptions) -> None:
@@ -184,7 +177,7 @@ class TaskSender(Generic[Sent]):
         return body
 
 
-class Task(TaskSender[Sent], Generic[Sent, Called, Returned]):
+class Task[**Sent, **Called, Returned](TaskSender[Sent]):
     """A function that is decorated with `@app.task`.
 
     At run time, a task is your own function with three more methods. Use this class only in type
@@ -200,12 +193,14 @@ class TaskDecorator(Protocol):
     """Tells type checkers that `send` takes a function's parameters, without a leading Message."""
 
     @overload
-    def __call__(
+    def __call__[Returned, **Sent](
         self, function: Callable[Concatenate[Message, Sent], Returned], /
     ) -> Task[Sent, Concatenate[Message, Sent], Returned]: ...
 
     @overload
-    def __call__(self, function: Callable[Sent, Returned], /) -> Task[Sent, Sent, Returned]: ...
+    def __call__[**Sent, Returned](
+        self, function: Callable[Sent, Returned], /
+    ) -> Task[Sent, Sent, Returned]: ...
 
 
 def attach_sender(queue: str, spec: TaskSpec) -> None:

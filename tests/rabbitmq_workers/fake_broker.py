@@ -5,7 +5,6 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from threading import Lock, Thread
 from types import TracebackType
-from typing import TypeVar
 
 from pika import frame, spec
 from pika.amqp_object import Method
@@ -16,8 +15,6 @@ CHUNK = 65536
 CHANNEL_MAX, FRAME_MAX = 2047, 131072
 QUIET = 60.0
 """The longest that `stay_silent` waits for data from the client, in seconds."""
-
-M = TypeVar("M", bound=Method)
 
 
 class Conversation:
@@ -69,7 +66,7 @@ class Conversation:
         """Send raw bytes, which needn't be valid frames."""
         self.client.sendall(b"".join(data))
 
-    def wait_for(self, *kinds: type[M]) -> M:
+    def wait_for[M: Method](self, *kinds: type[M]) -> M:
         """Read until a method of one of these kinds comes, and return it."""
         while True:
             size, read = frame.decode_frame(self._data)

@@ -9,7 +9,7 @@ from enum import Enum
 from functools import partial
 from math import inf, isnan, nan
 from pathlib import Path
-from typing import Annotated, Any, Generic, Literal, NamedTuple, NewType, Self, TypeVar
+from typing import Annotated, Any, Literal, NamedTuple, NewType, Self
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
@@ -33,7 +33,6 @@ from typing_extensions import TypedDict
 from rabbitmq_workers import App
 from rabbitmq_workers.testing import MemoryBroker
 
-T = TypeVar("T")
 Tidy = Annotated[str, AfterValidator(str.strip)]
 Cents = Annotated[int, AfterValidator(lambda euros: euros * 100)]
 DAY = date(2026, 12, 31)
@@ -115,7 +114,7 @@ class Private(BaseModel):
         return self.cents / 100
 
 
-class Box(BaseModel, Generic[T]):
+class Box[T](BaseModel):
     content: T
 
 

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass, make_dataclass
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
+from typing import Annotated, Any, Literal, NewType
 
 import pytest
 from pydantic import BaseModel, Field
@@ -15,8 +15,6 @@ from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
 from rabbitmq_workers.periodic import create_manual_run, create_run
 from rabbitmq_workers.testing import MemoryBroker
-
-Item = TypeVar("Item")
 
 YESTERDAY = datetime.now(UTC) - timedelta(days=1)
 
@@ -56,7 +54,7 @@ class Dog:
 
 
 @dataclass
-class Box(Generic[Item]):
+class Box[Item]:
     user: Item
 
 

@@ -8,13 +8,12 @@ from codecs import BOM_UTF8
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from typing import TYPE_CHECKING, Annotated, Any, Literal, TypeAliasType
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from pydantic import AfterValidator, BaseModel, Field, RootModel, field_validator
-from typing_extensions import TypeAliasType
 
 import rabbitmq_workers
 from rabbitmq_workers import (

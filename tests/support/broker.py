@@ -11,7 +11,7 @@ from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 from urllib.parse import quote
 
 import pika
@@ -38,7 +38,6 @@ The chart uses the same flags.
 """
 SERVER_NAME = "broker.example"
 """The name in the broker's certificate, besides localhost."""
-Made = TypeVar("Made")
 # Speeds up the broker's start. Before RabbitMQ reads its configuration, it adds its 80 folders to
 # Erlang's code path again, uncached, and Erlang then tries 30,000 files that don't exist. This
 # snippet turns the cache back on after that step:
@@ -263,7 +262,7 @@ class Broker:
             self._end(signal.SIGKILL)
         self._folder.cleanup()
 
-    def _inside(self, connect: Callable[[], Made]) -> Made:
+    def _inside[Made](self, connect: Callable[[], Made]) -> Made:
         """Call `connect`. A broker in a network namespace overrides this to connect from there."""
         return connect()
 

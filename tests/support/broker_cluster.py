@@ -6,7 +6,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from functools import cached_property
 from pathlib import Path
-from typing import TypeVar
 from urllib.parse import quote
 
 from tests.support.broker import LOGIN, START_TIMEOUT_SECONDS, Broker
@@ -19,7 +18,6 @@ COOKIE = "one cookie for all three"
 NET_TICK_SECONDS = 8
 ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {NET_TICK_SECONDS}"
 POLL_SECONDS = 0.2
-Connected = TypeVar("Connected")
 
 
 class Member(Broker):
@@ -52,7 +50,7 @@ class Member(Broker):
         """Return True if every queue would keep its quorum without this broker."""
         return self.ask("/api/health/checks/node-is-quorum-critical")[0] == 200
 
-    def _inside(self, connect: Callable[[], Connected]) -> Connected:
+    def _inside[Connected](self, connect: Callable[[], Connected]) -> Connected:
         return inside(self._namespaces.hub, connect)
 
     def _prepare(self) -> None:

@@ -7,7 +7,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from types import TracebackType
-from typing import TypeVar
 
 from devcluster.engines import linux
 from devcluster.host.debian import install_missing
@@ -17,7 +16,6 @@ NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}
 """The address prefixes of a member's two networks: one for workers, one for the other members."""
 FIRST = 11
 """The last part of the first member's addresses; the hub has 1."""
-Connected = TypeVar("Connected")
 
 
 class NetworkNamespaces:
@@ -94,7 +92,7 @@ class NetworkNamespaces:
         return f"{network}-{member}"
 
 
-def inside(namespace: Path, connect: Callable[[], Connected]) -> Connected:
+def inside[Connected](namespace: Path, connect: Callable[[], Connected]) -> Connected:
     """Call `connect` in another network namespace, and return its connection or process."""
     # Joining a namespace affects only the calling thread. Its sockets stay in that namespace.
     with ThreadPoolExecutor(1, initializer=linux.join, initargs=(namespace,)) as thread:

@@ -2,15 +2,12 @@
 
 from collections.abc import Callable
 from time import monotonic, sleep
-from typing import TypeVar
-
-Found = TypeVar("Found")
 
 COMMAND_TIMEOUT_SECONDS = 16 * 60
 """The time limit for a command. It exceeds Helm's longest --timeout, so Helm reports first."""
 
 
-def wait_until(
+def wait_until[Found](
     condition: Callable[[], Found | None], within_s: float = 60, every_s: float = 0.01
 ) -> Found:
     """Poll until `condition` returns a true value, and return it.

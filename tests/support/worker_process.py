@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Condition, Thread
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from prometheus_client.parser import text_string_to_metric_families
 
@@ -24,7 +24,6 @@ TIMEOUT_SECONDS = 120.0
 POLL_INTERVAL = 0.05
 
 Line = dict[str, Any]
-Found = TypeVar("Found")
 
 
 class WorkerProcess:
@@ -60,7 +59,7 @@ class WorkerProcess:
         """Wait until an event with these fields was logged, and return its line."""
         return self.until(lambda: self.find(event, **fields), f"{event} {fields}")[0]
 
-    def until(
+    def until[Found](
         self, look: Callable[[], Found], what: str, within_s: float = TIMEOUT_SECONDS
     ) -> Found:
         """Wait until `look` finds something, and return it."""

@@ -13,11 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
-from typing import TypeVar
 
 from chartproof.errors import ChartproofError, user_errors
-
-Result = TypeVar("Result")
 
 MAX_DEFAULT_JOBS = 3
 """The default is low because each child process takes up to 500 MB of memory."""
@@ -38,7 +35,7 @@ class Child:
                 stderr=subprocess.DEVNULL,
             )
 
-    def call(self, work: Callable[[], Result]) -> Result | ChartproofError:
+    def call[Result](self, work: Callable[[], Result]) -> Result | ChartproofError:
         """Return a function's result or error. Raises CalledProcessError if the child crashes."""
         try:
             self._connection.send(work)
@@ -53,7 +50,7 @@ class Child:
         self._connection.close()
 
 
-def map_charts(
+def map_charts[Result](
     work: Callable[[Path], Result], charts: Sequence[Path], jobs: int | None = None
 ) -> Generator[tuple[Path, Result | ChartproofError]]:
     """Yield each chart with its result or error, in order. `work` and results must be picklable."""
@@ -72,7 +69,7 @@ def map_charts(
             child.close()
 
 
-def _attempt(work: Callable[[], Result]) -> Result | ChartproofError:
+def _attempt[Result](work: Callable[[], Result]) -> Result | ChartproofError:
     try:
         with user_errors():
             return work()
@@ -80,7 +77,7 @@ def _attempt(work: Callable[[], Result]) -> Result | ChartproofError:
         return error
 
 
-def _call_in_child(
+def _call_in_child[Result](
     children: dict[int, Child], work: Callable[[Path], Result], chart: Path
 ) -> Result | ChartproofError:
     thread = threading.get_ident()

@@ -5,15 +5,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import Match
 from itertools import pairwise, takewhile
-from typing import TypeVar
 
 import yaml
 
 from chartproof import yamlio
 from chartproof.paths import FieldPath, Item, format_path
 from chartproof.similarity import LineMatcher
-
-T = TypeVar("T")
 
 CONTEXT_LINES = 3
 PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "
@@ -95,7 +92,7 @@ def _excerpt(line: Line, others: Sequence[str]) -> Line:
     return Line(line.mark, f"{before}{line.text[start:end]}{after} {size}")
 
 
-def _common_prefix(sequences: Sequence[Sequence[T]]) -> tuple[T, ...]:
+def _common_prefix[T](sequences: Sequence[Sequence[T]]) -> tuple[T, ...]:
     """Return the items with which all `sequences` begin, such as keys of paths or characters."""
     columns = zip(*sequences, strict=False)
     shared = takewhile(lambda items: len(set(items)) == 1, columns)

@@ -3,22 +3,19 @@
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from operator import call
-from typing import TypeVar
-
-Item = TypeVar("Item")
-Main = TypeVar("Main")
-Result = TypeVar("Result")
 
 THREADS = 2
 
 
-def parallel_map(work: Callable[[Item], Result], items: Sequence[Item]) -> list[Result]:
+def parallel_map[Item, Result](
+    work: Callable[[Item], Result], items: Sequence[Item]
+) -> list[Result]:
     """Map `work` over `items` in two threads. Helm releases the GIL while it renders."""
     with ThreadPoolExecutor(THREADS) as pool:
         return list(pool.map(work, items))
 
 
-def alongside(
+def alongside[Main, Result](
     main: Callable[[], Main], jobs: Sequence[Callable[[], Result]]
 ) -> tuple[Main, list[Result]]:
     """Call `main` while a second thread works through `jobs`. Return the results of both.

@@ -2,13 +2,11 @@
 
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
-
-First = TypeVar("First")
-Second = TypeVar("Second")
 
 
-def in_parallel(first: Callable[[], First], second: Callable[[], Second]) -> tuple[First, Second]:
+def in_parallel[First, Second](
+    first: Callable[[], First], second: Callable[[], Second]
+) -> tuple[First, Second]:
     """Run both functions in threads, and return their results.
 
     If one raises, still wait for the other, which may hold a lock. Ctrl-C leaves the threads

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import takewhile
 from time import monotonic, time
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
@@ -18,8 +18,6 @@ from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.headers import REPUBLISHED
 from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.telemetry.metrics import PublishMetrics
-
-Item = TypeVar("Item")
 
 MAX_BUFFERED_BYTES = 4 * 1024 * 1024
 """pika buffers a copy of each body, so after this many bytes, wait for the broker to read them."""
@@ -272,7 +270,7 @@ def _matches_error(publication: Publication, reply: str) -> bool:
     return f"exchange '{exchange}'" in reply or f"size {len(publication.message.body)} " in reply
 
 
-class Unconfirmed(Generic[Item]):
+class Unconfirmed[Item]:
     """Messages that await a confirm, in publish order."""
 
     def __init__(self) -> None:

@@ -8,7 +8,7 @@ from contextvars import copy_context
 from datetime import timedelta
 from functools import partial
 from threading import Lock
-from typing import Any, Self, TypeVar, Unpack, overload
+from typing import Any, Self, Unpack, overload
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App
@@ -33,7 +33,6 @@ from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageR
 from rabbitmq_workers.testing.producer import Source, run_source
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
 
-Model = TypeVar("Model")
 Work = Callable[[Caller], None]
 
 MAX_ROUNDS = 1000
@@ -370,7 +369,7 @@ class MemoryBroker:
     ) -> list[Message]: ...
 
     @overload
-    def published(
+    def published[Model](
         self, routing_key: str | None, model: type[Model], *, exchange: str | None = None
     ) -> list[Model]: ...
 

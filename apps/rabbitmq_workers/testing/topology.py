@@ -1,7 +1,6 @@
 """The queues, exchanges and bindings of a MemoryBroker, and RabbitMQ's rules for routing."""
 
 from collections.abc import Iterable, Mapping
-from typing import TypeAlias
 
 from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable, explain_refusal
@@ -11,7 +10,7 @@ from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.message import MAX_BODY_BYTES
 
-OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
+type OtherQueues = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
 """Other services' queues: a list of names, or `{queue: {exchange: [routing keys]}}`."""
 
 IMPORT_FIRST = "Import each handler's module before you create the MemoryBroker, as a worker must."

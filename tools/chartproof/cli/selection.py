@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TypeVar
 
 import typer
 
@@ -15,8 +14,6 @@ from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
 from chartproof.isolation import map_charts
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
-
-Result = TypeVar("Result")
 
 
 @dataclass
@@ -33,7 +30,7 @@ class Selection:
     """The selected library charts. They are checked through the `charts` that use them."""
     errors: dict[Path, ChartproofError] = field(default_factory=dict)
 
-    def run(self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
+    def run[Result](self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
         """Yield each chart with its result. A chart's error goes to `self.report` instead."""
         with closing(map_charts(work, self.charts, self.jobs)) as results:
             for number, chart in enumerate(self.charts, 1):

@@ -12,12 +12,10 @@ from threading import Lock, get_ident
 from time import monotonic
 from traceback import walk_stack
 from types import FrameType, TracebackType
-from typing import Any, TypeVar
+from typing import Any
 
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.options import DEFAULT_TIMEOUT
-
-Argument = TypeVar("Argument")
 
 CANCEL_SECONDS = 5
 """How long a cancelled task has to end, before the thread that waits for it is interrupted."""
@@ -58,7 +56,7 @@ class Deadline:
         self._expires_at: float | None = None
         self._interrupted = False
 
-    def limit(
+    def limit[Argument](
         self, handler: Callable[[Argument], object], seconds: float
     ) -> Callable[[Argument], object]:
         """Wrap a handler so that `enforce` can interrupt it with HandlerTimeout after `seconds`."""

@@ -6,11 +6,9 @@ import shlex
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum
-from typing import Any, TypeVar
+from typing import Any
 
 from chartproof.chart.values import with_values
-
-Item = TypeVar("Item")
 
 FEATURE_SWITCHES = ("enabled", "enable", "create")
 """The keys that, by convention, turn a feature on, as in `ingress.enabled`."""
@@ -119,7 +117,7 @@ def fewest(
     return shrink(changes, fails, subsets)
 
 
-def shrink(
+def shrink[Item](
     items: Sequence[Item],
     still_fails: Callable[[tuple[Item, ...]], bool],
     suspects: Iterable[Sequence[Item]] = (),

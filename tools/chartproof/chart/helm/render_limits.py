@@ -10,11 +10,8 @@ import time
 from collections.abc import Callable
 from concurrent.futures import Future
 from threading import Thread
-from typing import TypeVar
 
 from chartproof.errors import InputError
-
-Result = TypeVar("Result")
 
 VARIABLE = "CHARTPROOF_RENDER_TIMEOUT"
 DEFAULT_SECONDS = 60
@@ -34,7 +31,7 @@ class RunawayError(OSError):
     """
 
 
-def call(render: Callable[[], Result], case: str) -> Result:
+def call[Result](render: Callable[[], Result], case: str) -> Result:
     """Return the result of a render. Raises RunawayError.
 
     While an abandoned render still runs, every other render raises its error at once.
@@ -74,7 +71,7 @@ def _run(thread: Thread, seconds: int) -> str | None:
             )
 
 
-def _complete(future: Future[Result], render: Callable[[], Result]) -> None:
+def _complete[Result](future: Future[Result], render: Callable[[], Result]) -> None:
     try:
         future.set_result(render())
     except Exception as error:

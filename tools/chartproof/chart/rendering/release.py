@@ -3,16 +3,13 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, wraps
-from typing import Any, TypeVar
+from typing import Any
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.errors import did_you_mean
-
-Item = TypeVar("Item")
-Key = TypeVar("Key")
 
 
 @dataclass(frozen=True)
@@ -86,7 +83,7 @@ class Release:
         return f"{installed.strip()}\n{hooks}"
 
 
-def indexed_per_release(
+def indexed_per_release[Key, Item](
     find: Callable[[Release], Iterable[tuple[Key, Item]]],
 ) -> Callable[[Release, Key], Sequence[Item]]:
     """Turn a function that yields keys and items into one that looks up the items of a key."""
@@ -104,7 +101,7 @@ def indexed_per_release(
     return look_up
 
 
-def cached_per_release(
+def cached_per_release[Item](
     find: Callable[[Release], Iterable[Item]],
 ) -> Callable[[Release], Sequence[Item]]:
     """Cache a function's results on the release that it is called with."""
