@@ -361,19 +361,16 @@ def test_signature_that_no_message_can_fill_is_refused_at_import(
 
 
 @pytest.mark.parametrize("decorator", ["task", "consumer"])
-def test_typed_dict_of_typing_works_or_names_its_replacement(
-    load: Callable[[str], Any], decorator: str
+@pytest.mark.parametrize("module", ["typing", "typing_extensions"])
+def test_typed_dict_of_either_module_is_accepted(
+    load: Callable[[str], Any], decorator: str, module: str
 ) -> None:
     source = (
-        "import typing\nclass User(typing.TypedDict): id: int\n"
+        f"import {module}\nclass User({module}.TypedDict): id: int\n"
         f"@app.{decorator}('jobs')\ndef job(user: User): ..."
     )
 
-    if sys.version_info >= (3, 12):
-        assert MemoryBroker(load(source).app)
-    else:
-        with pytest.raises(ConfigError, match="import TypedDict from typing_extensions"):
-            MemoryBroker(load(source).app)
+    assert MemoryBroker(load(source).app)
 
 
 @pytest.mark.parametrize(

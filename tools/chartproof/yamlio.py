@@ -59,10 +59,10 @@ class _Resolver(BaseResolver):
     def ascend_resolver(self) -> None:
         self._depth -= 1
 
-    def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> Any:
+    def resolve(self, kind: Any, value: Any, implicit: Any) -> str:
         if kind is ScalarNode and implicit[0]:
             return _MERGE if value == "<<" else _TAGS[type(read_plain(value))]
-        return super().resolve(kind, value, implicit)  # type: ignore[no-untyped-call]
+        return super().resolve(kind, value, implicit)
 
 
 class _Loader(yaml.CBaseLoader, _Resolver):
@@ -103,8 +103,8 @@ for _tag in (_MERGE, "tag:yaml.org,2002:timestamp"):
 class _Dumper(CSafeDumper):
     """A dumper that quotes any string that Go or PyYAML would read as another type."""
 
-    def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> Any:
-        tag = super().resolve(kind, value, implicit)  # type: ignore[no-untyped-call]
+    def resolve(self, kind: Any, value: Any, implicit: Any) -> str:
+        tag = super().resolve(kind, value, implicit)
         return _TAGS[type(read_plain(value))] if tag == _TAGS[str] and implicit[0] else tag
 
     def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002 - PyYAML's own protocol

@@ -19,10 +19,10 @@ class _Parser(argparse.ArgumentParser):
 
     create_epilog: Callable[[], str | None] | None = None
 
-    def format_help(self) -> str:
+    def format_help(self, formatter: argparse.HelpFormatter | None = None) -> str:
         if self.create_epilog:
             self.epilog = self.create_epilog()
-        return super().format_help()
+        return super().format_help(formatter)
 
 
 def main() -> None:

@@ -1,6 +1,7 @@
 """Imports user functions and explains their errors."""
 
 import _thread
+import annotationlib
 import difflib
 import importlib
 import inspect
@@ -15,9 +16,6 @@ from types import FrameType, ModuleType, SimpleNamespace, TracebackType
 from typing import Any, get_type_hints
 
 from rabbitmq_workers.errors import ConfigError
-
-if sys.version_info >= (3, 14):
-    import annotationlib
 
 INTERNAL_PATHS = (
     f"{Path(__file__).parents[1]}/",
@@ -83,10 +81,8 @@ def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
 
 
 def _signature(function: Callable[..., Any]) -> inspect.Signature:
-    if sys.version_info >= (3, 14):
-        # By default `signature` evaluates annotations, and fails on names for type checkers only.
-        return inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF)
-    return inspect.signature(function)
+    # By default `signature` evaluates annotations, and fails on names for type checkers only.
+    return inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF)
 
 
 def unwrap_callable(function: Callable[..., Any]) -> Any:

@@ -60,7 +60,7 @@ def _with_routine_changes(old: Any, baseline: Any, new: Any) -> Any:
         by_name = ({item["name"]: item for item in side} for side in sides)
         return list(_with_routine_changes(*by_name).values())
     if len(old) == len(baseline) == len(new):
-        return list(map(_with_routine_changes, old, baseline, new))
+        return list(map(_with_routine_changes, old, baseline, new, strict=True))
     return old
 
 

@@ -180,7 +180,7 @@ def _matches(pattern: _Pattern, line: str) -> bool:
 @lru_cache(maxsize=256)
 def _patterns(source: str) -> tuple[_Pattern, ...]:
     """Convert each line of a template to a pattern."""
-    return tuple(map(_pattern, lines_with_gaps(source), branches_by_line(source)))
+    return tuple(map(_pattern, lines_with_gaps(source), branches_by_line(source), strict=True))
 
 
 def _pattern(line: str, branches: frozenset[int]) -> _Pattern:

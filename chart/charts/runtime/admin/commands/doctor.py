@@ -206,4 +206,4 @@ def _format_table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
     cells = [["?" if cell is None else str(cell) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     for row in cells:
-        yield "  ".join(map(str.ljust, row, widths)).rstrip()
+        yield "  ".join(map(str.ljust, row, widths, strict=True)).rstrip()
