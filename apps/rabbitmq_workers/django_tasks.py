@@ -21,6 +21,7 @@ from django.utils.module_loading import import_string
 
 from rabbitmq_workers import App, Message, Reject, publish
 from rabbitmq_workers.consume.runners.event_loop import finish_in_time
+from rabbitmq_workers.errors import acts_as
 from rabbitmq_workers.handlers import raise_if_retry_or_reject
 from rabbitmq_workers.runtime.loader import defined_at
 
@@ -127,7 +128,7 @@ class RabbitMQBackend(BaseTaskBackend):
         try:
             returned = self._call(task, result)
         except BaseException as error:  # A timeout is no Exception.
-            if message.is_last_attempt or isinstance(error, Reject):
+            if message.is_last_attempt or acts_as(error, Reject):
                 path = f"{type(error).__module__}.{type(error).__qualname__}"
                 failure = TaskError(exception_class_path=path, traceback=traceback.format_exc())
                 self._finish(replace(result, status=TaskResultStatus.FAILED, errors=[failure]))

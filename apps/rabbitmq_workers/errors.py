@@ -139,3 +139,20 @@ class HandlerTimeout(BaseException):
     `except Exception` doesn't catch it. A handler that is blocked in C code, such as `time.sleep`,
     gets the exception only when that call returns.
     """
+
+
+def ungroup(error: BaseException) -> list[BaseException]:
+    """Return the exceptions in a group and in its nested groups, or else the exception itself."""
+    members, waiting = [], [error]
+    while waiting:
+        member = waiting.pop()
+        if isinstance(member, BaseExceptionGroup):
+            waiting += reversed(member.exceptions)
+        else:
+            members.append(member)
+    return members
+
+
+def acts_as(error: BaseException, kind: type[Reject | Retry]) -> bool:
+    """Return True for an exception of this kind, and for a group that holds no other kind."""
+    return all(isinstance(member, kind) for member in ungroup(error))

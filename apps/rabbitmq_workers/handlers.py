@@ -17,7 +17,7 @@ from typing import Any, TypeVar, get_args, get_origin
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.errors import ConfigError, Reject, Retry
+from rabbitmq_workers.errors import ConfigError, Reject, Retry, ungroup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
@@ -236,11 +236,12 @@ def is_async(handler: Callable[..., Any]) -> bool:
 def raise_if_retry_or_reject(returned: Any) -> None:
     """Raise a Retry or a Reject that a handler has returned, or its message would be acknowledged.
 
-    Like `raise`, this accepts the class as well as an instance.
+    Like `raise`, this accepts the class as well as an instance, and a group that holds one.
     """
-    kind = returned if isinstance(returned, type) else type(returned)
-    if issubclass(kind, (Retry, Reject)):
-        raise returned
+    for member in ungroup(returned):
+        kind = member if isinstance(member, type) else type(member)
+        if issubclass(kind, (Retry, Reject)):
+            raise returned
 
 
 def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:

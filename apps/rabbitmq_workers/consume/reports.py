@@ -16,7 +16,7 @@ from typing import Any
 from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.dispatch import NO_HANDLER
-from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry
+from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry, acts_as, ungroup
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime import loader
@@ -106,7 +106,8 @@ class Reporter:
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Log a call's exception, and return it as the failure of each of the call's messages."""
-        failure = describe(error, self._package)._replace(handler=self._handler)
+        failure = describe(error, self._package, self._backoff(messages))
+        failure = failure._replace(handler=self._handler)
         if self._may_dead_letter(messages, failure):  # Later, the error's frames are cleared.
             failure = failure._replace(traceback=logs.format_traceback(error))
 
@@ -142,6 +143,11 @@ class Reporter:
             else:
                 fields["ids"] = [message.id for message in messages]
         return fields
+
+    def _backoff(self, messages: list[Message]) -> float:
+        with suppress(Exception):  # The handler may have modified the messages.
+            return max(self.policy.delay(message.attempt) for message in messages)
+        return 0.0
 
     def _may_dead_letter(self, messages: list[Message], failure: Failure) -> bool:
         with suppress(Exception):  # The handler may have modified the messages.
@@ -207,12 +213,17 @@ class Reporter:
         return self.policy.describe(message.attempt, failure.retry_after)
 
 
-def describe(error: BaseException, package: str = "") -> Failure:
+def describe(error: BaseException, package: str = "", backoff: float = 0.0) -> Failure:
     """Turn an exception into text without secrets, and remove our frames from its traceback.
 
     The traceback is not formatted, because that is slow and most failures don't need it.
     `package` is the app's top-level package, which may be installed among the libraries.
+    `backoff` is the retry delay of an exception that asks for none.
     """
+    result = _result(error)
+    # A group's own text gives no reason, so its first Reject or Retry speaks for it.
+    shown = ungroup(error)[0] if result in (Result.REJECTED, Result.RETRY) else error
+
     location = ""
     with suppress(BaseException):  # An exception's attributes can raise anything.
         frames = error.__traceback__
@@ -221,19 +232,19 @@ def describe(error: BaseException, package: str = "") -> Failure:
         ):
             frames = frames.tb_next
         error.with_traceback(frames)
-        location = _location(frames, package)
+        location = _location(shown.__traceback__ or frames, package)
 
-    text = logs.error_text(error)
-    after = _requested_delay(error)
-    return Failure(_result(error), _type_name(type(error)), text, location, "", error, after)
+    text = logs.error_text(shown)
+    after = _requested_delay(error, backoff)
+    return Failure(result, _type_name(type(shown)), text, location, "", error, after)
 
 
 def _result(error: BaseException) -> Result:
-    if isinstance(error, Reject):
+    if acts_as(error, Reject):
         return Result.REJECTED
     if isinstance(error, HandlerTimeout):
         return Result.TIMEOUT
-    if isinstance(error, Retry):
+    if acts_as(error, Retry):
         return Result.RETRY
     # A LifespanError is the cause of a shutdown, not its effect, so it counts as a failure.
     if is_shutting_down() and not isinstance(error, LifespanError):
@@ -241,12 +252,15 @@ def _result(error: BaseException) -> Result:
     return Result.FAILED
 
 
-def _requested_delay(error: BaseException) -> float | None:
-    """Return the longest `after` of any Retry, also inside the group that a TaskGroup raises."""
-    if isinstance(error, BaseExceptionGroup):
-        delays = [_requested_delay(member) for member in error.exceptions]
-        return max((delay for delay in delays if delay is not None), default=None)
-    return getattr(error, "after", None) if isinstance(error, Retry) else None
+def _requested_delay(error: BaseException, backoff: float) -> float | None:
+    """Return a Retry's `after`, or the longest delay that the members of a group would get."""
+    delays = [
+        getattr(member, "after", None) if isinstance(member, Retry) else None
+        for member in ungroup(error)
+    ]
+    if all(delay is None for delay in delays):
+        return None
+    return max(backoff if delay is None else delay for delay in delays)
 
 
 def _type_name(kind: type) -> str:

@@ -16,7 +16,7 @@ from rabbitmq_workers.app_loading import check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
-from rabbitmq_workers.errors import ConfigError, LifespanError, Retry
+from rabbitmq_workers.errors import ConfigError, LifespanError, Retry, acts_as
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.periodic import create_manual_run
 from rabbitmq_workers.publishing import Publisher
@@ -645,7 +645,7 @@ class MemoryBroker:
                 self._capture.routed.append(Routed(target, letter))
 
         error = history.attempts[-1].error
-        if isinstance(error, Retry):
+        if error and acts_as(error, Retry):
             caller.raise_later(error, f"This used up the retries of a message in {queue!r}.")
 
 

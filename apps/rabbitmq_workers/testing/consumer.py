@@ -15,7 +15,7 @@ from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt, copy_for_
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry, UnknownTypeError
+from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry, UnknownTypeError, acts_as
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.options import is_ordered
 from rabbitmq_workers.settings import ConsumerSettings
@@ -241,4 +241,5 @@ class MemoryConsumer:
 
 def _is_intended(error: BaseException) -> bool:
     """Return True if a handler has asked for a retry or for a dead letter."""
-    return isinstance(error, Retry | Reject) and not isinstance(error, MalformedPayloadError)
+    is_instruction = acts_as(error, Retry) or acts_as(error, Reject)
+    return is_instruction and not isinstance(error, MalformedPayloadError)

@@ -17,7 +17,7 @@ from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finis
 from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
-from rabbitmq_workers.errors import Reject
+from rabbitmq_workers.errors import Reject, acts_as
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import DEFAULT_TIMEOUT, is_ordered
@@ -199,7 +199,7 @@ class Invocation:
             try:
                 call.payloads.append(decode(message))
             except BaseException as error:  # A validator may raise anything.
-                if self._is_ordered and len(messages) > 1 and not isinstance(error, Reject):
+                if self._is_ordered and len(messages) > 1 and not acts_as(error, Reject):
                     return Call([], []), _run_each_alone(self.reporter, messages)
                 failures |= self.reporter.report([message], error)
             else:

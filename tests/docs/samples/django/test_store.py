@@ -158,6 +158,24 @@ def test_task_that_returns_reject_or_retry_is_a_dead_letter(function):
     assert broker.consumed("default").dead
 
 
+def reject_in_group():
+    raise ExceptionGroup("steps", [Reject("no")])
+
+
+def test_task_that_rejects_in_a_group_has_finished():
+    statuses = []
+
+    def receiver(task_result, **_):
+        statuses.append(task_result.status)
+
+    rejecting = task(reject_in_group)
+    signals.task_finished.connect(receiver)
+
+    with MemoryBroker(app):
+        rejecting.enqueue()
+    assert statuses == ["FAILED"]
+
+
 def double(number):
     return 2 * number
 
