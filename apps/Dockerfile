@@ -1,5 +1,5 @@
 # The base may be any image with Python 3.11 to 3.15 as `python3`, its venv module, and pip 22.3+.
-ARG PYTHON_IMAGE=docker.io/library/python:3.13.16-slim
+ARG PYTHON_IMAGE=docker.io/library/python:3.15.1-slim
 
 FROM ${PYTHON_IMAGE} AS build
 # Set these to use a package mirror.

@@ -31,7 +31,7 @@ annotations:
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.8-management
     - name: python
-      image: docker.io/library/python:3.13.16-slim
+      image: docker.io/library/python:3.15.1-slim
   artifacthub.io/links: |
     - name: RabbitMQ
       url: https://www.rabbitmq.com

@@ -3,4 +3,4 @@
 # When Dependabot changes a tag here, tests/chart/test_default_images.py fails until the chart
 # follows. Find the old version with `git grep`, replace it, and run `chartproof test chart --update`.
 FROM rabbitmq:4.3.8-management
-FROM python:3.13.16-slim
+FROM python:3.15.1-slim

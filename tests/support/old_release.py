@@ -6,9 +6,20 @@ from pathlib import Path
 
 from chartproof.shell import run
 from devcluster import REPOSITORY
+from devcluster.engine import Image
+from devcluster.engines.node.images import offline_python_image
+from devcluster.host.programs import Program
 
 FORMAT_1 = "4b523091"
 """The commit of 0.5.0. To try another one, pass OLD=COMMIT to `make drills`."""
+OLD_PYTHON = Program("python3", "python", "3.13.16")
+"""The Python in the images of 0.5.0 and 0.6.0."""
+
+
+def old_python_image(old: Path, *requirements: str) -> Image:
+    """Return a stand-in for the default Python image of the release in the folder `old`."""
+    reference = f"docker.io/library/python:{OLD_PYTHON.version}-slim"
+    return offline_python_image(reference, requirements, OLD_PYTHON, old / "chart")
 
 
 def check_out(folder: Path) -> Path:

@@ -14,7 +14,7 @@ def index_folder(python: str, *requirements: str) -> Path:
     """Return a folder with simple/NAME/*.whl, which any web server can serve as a package index.
 
     It has wheels of the chart's pinned packages and of `requirements`. `python` is a version, such
-    as 3.13.
+    as 3.15.
     """
     wheels = download_wheels(python, *requirements)
 

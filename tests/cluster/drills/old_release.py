@@ -13,7 +13,7 @@ from devcluster.release.helm import Target
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.support.old_release import check_out
+from tests.support.old_release import check_out, old_python_image
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
 
@@ -43,6 +43,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 
 def test_upgrade_keeps_messages_retries_dead_letters_and_passwords(user: Reader) -> None:
     old = check_out(user.folder / "old")
+    user.target.cluster.load([old_python_image(old)])
     old_workers = f"{old}/.venv/bin/workers"
     broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
 

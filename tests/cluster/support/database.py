@@ -6,7 +6,7 @@ from pathlib import Path
 
 from devcluster.engine import Image
 from devcluster.engines import oci
-from devcluster.engines.node.images import PYTHON_ROOT
+from devcluster.engines.node.images import SLIM_ROOT
 from tests.cluster.support.probe_pods import RESTRICTED
 from tests.cluster.support.release_client import ReleaseClient
 from tests.support.postgres import ACCOUNTS, POSTGRES, USER
@@ -58,7 +58,7 @@ def _build_image(folder: Path) -> Image:
         programs.add(prefix)
 
     accounts = oci.layer(folder / "accounts.tar", [oci.Entry("etc/passwd", ACCOUNTS.encode())])
-    layers = [PYTHON_ROOT.archive(), folder / "programs.tar", accounts]
+    layers = [SLIM_ROOT.archive(), folder / "programs.tar", accounts]
     config = {"Env": [f"PATH={prefix}/bin:/usr/bin:/bin", "PGDATA=/data/postgres"]}
     oci.write_archive(folder / "image.tar", f"{REPOSITORY}:{POSTGRES.version}", layers, config)
     return Image(REPOSITORY, POSTGRES.version, folder / "image.tar")

@@ -9,16 +9,17 @@ from devcluster import CHART
 from devcluster.errors import DownloadError
 from devcluster.host.cache import cache_dir, once
 
-PINS = CHART / "charts/runtime/installer/requirements.txt"
+PINS = "charts/runtime/installer/requirements.txt"
 
 
-def download_wheels(python: str, *requirements: str) -> Path:
+def download_wheels(python: str, *requirements: str, chart: Path = CHART) -> Path:
     """Return a cached folder with the wheels of the chart's pinned packages and `requirements`.
 
-    `python` is a version such as 3.13. Raises DownloadError.
+    `python` is a version such as 3.15. Raises DownloadError.
     """
     # Drop the pins' hashes, or pip would demand a hash for every other requirement too.
-    pins = [line.split()[0] for line in PINS.read_text().splitlines() if line[:1].isalnum()]
+    lines = (chart / PINS).read_text().splitlines()
+    pins = [line.split()[0] for line in lines if line[:1].isalnum()]
     arguments = [f"--python-version={python}", "--only-binary=:all:", *pins, *requirements]
     key = hashlib.sha256(repr(arguments).encode()).hexdigest()[:12]
 

@@ -69,21 +69,12 @@ class Root:
             remove(root / unused)
         if (root / "usr/bin/mawk").exists():
             (root / "usr/bin/awk").symlink_to("mawk")
-        if (root / "usr/bin/python3").exists():
-            _compile_python_library(root)
 
         for path, text in self.files.items():
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
             if text.startswith("#!"):
                 (root / path).chmod(0o755)
-
-
-def _compile_python_library(root: Path) -> None:
-    """Compile the standard library once, or every process would do it again."""
-    libraries = [f"/usr/lib/{folder.name}" for folder in (root / "usr/lib").glob("python3*")]
-    compileall = ["-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash"]
-    run(["chroot", root, "python3", *compileall, *libraries])
 
 
 def unpack(suite: str, package: str) -> Path:

@@ -1,8 +1,12 @@
 """Prebuilt programs from conda-forge, at pinned versions."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+
+lazy import rattler  # The import takes 0.1 s, and most runs download nothing.
+lazy from rattler import exceptions
 
 from chartproof.errors import InputError
 from devcluster.errors import DownloadError
@@ -33,30 +37,31 @@ class Program:
 
         Raises DownloadError, or InputError if the channel doesn't have this version.
         """
-        once(self.prefix, lambda part: asyncio.run(self._install(part)))
+        once(self.prefix, lambda part: self.install(part, self.prefix))
         return self.prefix / "bin" / self.command
 
-    async def _install(self, prefix: Path) -> None:
-        import rattler  # Late, because the import takes 0.1 s and most runs download nothing.
-        from rattler import exceptions
+    def install(self, folder: Path, prefix: Path, *other_packages: str) -> None:
+        """Install into `folder`, for use after it has moved to `prefix`. Raises like `path`."""
+        asyncio.run(self._install(folder, prefix, other_packages))
 
+    async def _install(self, folder: Path, prefix: Path, other_packages: Sequence[str]) -> None:
         downloads = cache_dir() / "conda"
         client = rattler.Client(timeout=TIMEOUT_SECONDS)
         gateway = rattler.Gateway(cache_dir=downloads / "index", client=client)
         try:
             records = await rattler.solve(
                 [CHANNEL],
-                [f"{self.package} =={self.version}"],
+                [f"{self.package} =={self.version}", *other_packages],
                 gateway=gateway,
                 virtual_packages=rattler.VirtualPackage.detect(),
             )
             await rattler.install(
                 records,
-                prefix,
+                folder,
                 downloads / "packages",
                 client=client,
                 show_progress=False,
-                alternative_target_prefix=self.prefix,  # The final path, after `once` renames it.
+                alternative_target_prefix=prefix,
             )
         except exceptions.SolverError as error:
             message = f"{CHANNEL} has no {self.package} {self.version} for this machine"

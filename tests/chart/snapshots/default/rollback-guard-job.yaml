@@ -52,7 +52,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13.16-slim
+          image: docker.io/library/python:3.15.1-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -56,7 +56,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://localhost:8080
-          image: docker.io/library/python:3.13.16-slim
+          image: docker.io/library/python:3.15.1-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
