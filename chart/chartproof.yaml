@@ -10,6 +10,7 @@ masks:
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
   - {object: ConfigMap/*-dashboard, paths: [/data/*]}
   - {object: Job/check-*, paths: [/spec/template/spec/containers/check/command/3]}
+  - {object: Job/python-*, paths: [/spec/template/spec/containers/check/command/3]}
   - {object: Deployment/*, paths: [/spec/template/spec/initContainers/wait-for-broker/args/0]}
 
   # The lists of those files.
@@ -34,6 +35,7 @@ masks:
   - {object: Job/rollback-await-*, paths: [/spec/template/spec/containers/await/command/6]} # --service
   - {object: ConfigMap/check-*, paths: [/metadata/name]}
   - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/code/configMap/name]}
+  - {object: Job/python-*, paths: [/metadata/name]}
   - {object: Job/await-*, paths: [/metadata/name]}
   - {object: Job/rollback-await-*, paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}

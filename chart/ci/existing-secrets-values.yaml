@@ -1,4 +1,7 @@
 # A strict cluster: it provides the Secrets, volumes, accounts and user ids, and restricts the network.
+reconciler:
+  image:
+    tag: 3.15-slim
 broker:
   auth:
     existingSecret: broker-credentials

@@ -21,7 +21,6 @@ from pika import BasicProperties
 
 from devcluster import REPOSITORY
 from devcluster.host.process_group import ProcessGroup
-from devcluster.host.programs import Program
 from rabbitmq_workers import Publisher
 from rabbitmq_workers.consume.reports import describe
 from rabbitmq_workers.testing import MemoryBroker
@@ -30,7 +29,6 @@ from tests.support.environments import python_with
 from tests.support.guide import File, read_files, read_page
 from tests.support.harness import WorkerHarness
 from tests.support.postgres import Postgres
-from tests.support.pythons import RELEASES
 from tests.support.waiting import wait_until
 from tests.support.worker_process import WorkerProcess
 
@@ -367,11 +365,10 @@ def django_shop(shop: Shop) -> Shop:
 
 @pytest.fixture
 def django_6_shop(shop: Shop) -> Shop:
-    """Add samples/django and the backend's setting, on Python 3.12 with pytest-django."""
+    """Add samples/django and the backend's setting, with pytest-django."""
     workers = tomllib.loads((REPOSITORY / "apps/pyproject.toml").read_text())["project"]
     libraries = ["django>=6", "psycopg[binary]", "pytest-django", *workers["dependencies"]]
-    base = Program("python", "python", RELEASES["3.12"]).path()
-    shop.interpreter = str(python_with(*libraries, base=str(base)))
+    shop.interpreter = str(python_with(*libraries))
     shop.environment["PYTHONPATH"] += f":{REPOSITORY}/apps"
 
     copy_project("django", shop.folder)

@@ -64,3 +64,23 @@ Usage: SCOPE
   {{- include "rabbitmq-workers.podSpec" . | println -}}
   {{- include "rabbitmq-workers.resourcesAndSecurity" .componentValues -}}
 {{- end -}}
+
+{{/*
+Prints the values of a hook's pod that runs on a worker's nodes, as JSON. The pod opts out of
+service meshes, whose sidecar would keep it from ending.
+Usage: the worker's SCOPE
+*/}}
+{{- define "rabbitmq-workers.hookValuesOfWorker" -}}
+  {{- toJson (dict
+        "serviceAccount" (dict "create" false "name" "" "automount" false)
+        "podLabels" (dict "sidecar.istio.io/inject" "false")
+        "podAnnotations" (dict "linkerd.io/inject" "disabled")
+        "resources" .root.facts.resources.reconciler
+        "securityContext" .componentValues.securityContext
+        "podSecurityContext" .componentValues.podSecurityContext
+        "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" .componentValues | fromJson)
+        "nodeSelector" .componentValues.nodeSelector
+        "tolerations" .componentValues.tolerations
+        "affinity" (pick .componentValues.affinity "nodeAffinity")
+        "terminationGracePeriodSeconds" 5) -}}
+{{- end -}}

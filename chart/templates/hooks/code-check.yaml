@@ -13,22 +13,7 @@ release's Secrets, volumes and ServiceAccounts may not exist yet.
 
 {{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}
-{{- /*
-The Job uses a worker's image and node settings. It opts out of service meshes, whose sidecar would
-keep it from ending.
-*/ -}}
-{{- $values := dict
-      "serviceAccount" (dict "create" false "name" "" "automount" false)
-      "podLabels" (dict "sidecar.istio.io/inject" "false")
-      "podAnnotations" (dict "linkerd.io/inject" "disabled")
-      "resources" .facts.resources.reconciler
-      "securityContext" $worker.componentValues.securityContext
-      "podSecurityContext" $worker.componentValues.podSecurityContext
-      "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" $worker.componentValues | fromJson)
-      "nodeSelector" $worker.componentValues.nodeSelector
-      "tolerations" $worker.componentValues.tolerations
-      "affinity" (pick $worker.componentValues.affinity "nodeAffinity")
-      "terminationGracePeriodSeconds" 5 -}}
+{{- $values := include "rabbitmq-workers.hookValuesOfWorker" $worker | fromJson -}}
 {{- $scope := dict "root" . "component" "code-check" "componentValues" $values -}}
 
 {{- $script := .Subcharts.runtime.Files.Get "installer/check_syntax.py" -}}

@@ -17,5 +17,8 @@ for file in sorted(folder.rglob("*.py")):
     except ValueError as error:
         errors.append(f"{path}: {error}")
 if errors:
-    advice = "Correct the code. Setting workerDefaults.checkCode to false would ship it unchecked."
+    advice = (
+        f"Correct the code for Python {sys.version_info.major}.{sys.version_info.minor}, which the "
+        "workers' image has. Setting workerDefaults.checkCode to false would ship it unchecked."
+    )
     sys.exit("\n".join([*errors, advice]))

@@ -1,7 +1,8 @@
 """Installs `workers` and a requirements.txt into a pod's volume. Runs as an init container.
 
-It needs only Python 3.11+ and pip 22.3+. It prints one line, and exits with 0 or 1. pip's own
-variables apply, such as PIP_INDEX_URL; INDEX_USERNAME and INDEX_PASSWORD are the index's login.
+It needs only Python 3.11+ and pip 22.3+, because an image may have an older `workers`. It prints
+one line, and exits with 0 or 1. pip's own variables apply, such as PIP_INDEX_URL; INDEX_USERNAME
+and INDEX_PASSWORD are the index's login.
 """
 
 import argparse
@@ -40,6 +41,13 @@ REFUSED_LINES = {
 REFERENCE = re.compile(r"(?:-.*\s)?(?:-[rc]|--(?:requirem|cons)\w*)[\s=]*(.+?)(?:\s+-.*)?")
 # The worker image's `python3` is a virtual environment without pip.
 PIP = (f"{sys.base_prefix}/bin/python3", "-P", "-m", "pip")
+# The processes of a handler's own pool import this script, and must not start a worker.
+LAUNCHER = """\
+from _workers_launcher import main
+
+if __name__ == "__main__":
+    main()
+"""
 
 
 class InstallError(Exception):
@@ -147,6 +155,13 @@ class Environment:
 
     def install_workers(self) -> None:
         """Install the chart's copy of `workers`, and its dependencies by hash."""
+        if sys.version_info < (3, 15):
+            raise InstallError(
+                f"The image has Python {sysconfig.get_python_version()}, but this chart needs "
+                "Python 3.15. Remove reconciler.image.tag and reconciler.image.digest from your "
+                "values, or choose an image with Python 3.15."
+            )
+
         # Unlike --python, --target starts no second pip process, which would cost about 25 MiB.
         pins = ("--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
         self._pip("workers", "install", "--target", self.packages, *pins)
@@ -157,7 +172,7 @@ class Environment:
                     file.parent.mkdir(parents=True, exist_ok=True)
                     file.write_bytes(content.read())
         command = self.folder / "bin" / "workers"
-        command.write_text(f"#!{self.python}\nfrom _workers_launcher import main\nmain()\n")
+        command.write_text(f"#!{self.python}\n{LAUNCHER}")
         command.chmod(0o755)
 
     def inherit_image_packages(self) -> None:
@@ -252,7 +267,7 @@ def explain(output: str, subject: str, index: Index) -> str:
     if subject != REQUIREMENTS and "DO NOT MATCH THE HASHES" in output:
         return (
             f"a package from {index.url} doesn't match the chart's hashes: check the index, "
-            "and use Python 3.11 to 3.15 on amd64 or arm64, or a worker image"
+            "and use Python 3.15 on amd64 or arm64, or a worker image"
         )
     errors = re.findall(r"^(?:ERROR|error): (.*)", output, re.M) or output.splitlines()[-1:]
     reason = "".join(errors[:1])[:400]

@@ -59,7 +59,7 @@ spec:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -120,7 +120,7 @@ spec:
           envFrom:
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -166,7 +166,7 @@ spec:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

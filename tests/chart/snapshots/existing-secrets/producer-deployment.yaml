@@ -60,7 +60,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -121,7 +121,7 @@ spec:
           envFrom:
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -167,7 +167,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -56,7 +56,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -96,7 +96,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -156,7 +156,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -213,7 +213,7 @@ spec:
       envFrom:
         - secretRef:
             name: producer-environment
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:

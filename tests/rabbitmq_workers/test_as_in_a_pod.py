@@ -1,4 +1,4 @@
-"""A project, installed as in a pod, runs on Python 3.12 to 3.15."""
+"""A project, installed as in a pod, runs on the Python of the pods."""
 
 import json
 import os
@@ -10,9 +10,9 @@ import pip
 import pytest
 
 from devcluster import CHART
-from devcluster.host.programs import Program
+from devcluster.engines.node.images import PYTHON, PYTHON_VERSION
+from devcluster.host.forward import free_ports
 from tests.support.files import write
-from tests.support.pythons import RELEASES
 from tests.support.wheels import index_folder
 
 if TYPE_CHECKING:
@@ -22,6 +22,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
 
 JOBS = """\
 import asyncio, sys
+from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
 
 @dataclass
@@ -37,41 +38,34 @@ async def work_async(job: Job) -> None:
     if job.action == "hang":
         await asyncio.Event().wait()
     work(job)
+
+def square(number: int) -> None:
+    with ProcessPoolExecutor(1) as pool:
+        print("squared:", pool.submit(pow, number, 2).result(), flush=True)
 """
-IN_CI = ("3.13", max(RELEASES))
-"""The Python of the chart's default image, and the newest."""
-VERSIONS = [
-    pytest.param(version, marks=[] if version in IN_CI else pytest.mark.extended)
-    for version in RELEASES
-]
-
-
-@pytest.fixture(scope="module", params=VERSIONS)
-def python(request: pytest.FixtureRequest) -> str:
-    return str(request.param)
 
 
 @pytest.fixture(scope="module")
-def pod(python: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
+def pod(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a project's root, in which the chart's installer has created `packages`."""
     root = tmp_path_factory.mktemp("pod")
     write(root, {"src/jobs.py": JOBS})
 
     # conda's Python comes without pip.
-    user_packages = root / f"user/lib/python{python}/site-packages"
+    user_packages = root / f"user/lib/python{PYTHON_VERSION}/site-packages"
     user_packages.mkdir(parents=True)
     (user_packages / "pip").symlink_to(Path(pip.__file__).parent)
 
-    interpreter = Program("python3", "python", RELEASES[python]).path()
     script = CHART / "charts/runtime/installer/install.py"
-    links = " ".join(folder.as_uri() for folder in (index_folder(python) / "simple").iterdir())
+    projects = (index_folder(PYTHON_VERSION) / "simple").iterdir()
+    links = " ".join(folder.as_uri() for folder in projects)
     variables = {
         "PYTHONUSERBASE": str(root / "user"),
         "PIP_CONFIG_FILE": os.devnull,
         "PIP_NO_INDEX": "1",
         "PIP_FIND_LINKS": links,
     }
-    command = [str(interpreter), "-I", str(script), str(root / "packages"), "--workers"]
+    command = [str(PYTHON.path()), "-I", str(script), str(root / "packages"), "--workers"]
     subprocess.run(command, env=variables, check=True)
     return root
 
@@ -94,7 +88,7 @@ def workers(pod: Path, *words: str, **variables: str) -> str:
     ("handler", "pool"), [("work", "threads"), ("work", "processes"), ("work_async", "threads")]
 )
 def test_worker_handles_one_message_and_interrupts_another(
-    python: str, pod: Path, harness: WorkerHarness, handler: str, pool: str
+    pod: Path, harness: WorkerHarness, handler: str, pool: str
 ) -> None:
     harness.publish(*(json.dumps({"action": action}).encode() for action in ("hang", "finish")))
 
@@ -109,5 +103,23 @@ def test_worker_handles_one_message_and_interrupts_another(
         MQ_HEALTH_PORT="0",
     )
 
-    assert f"done on {python}." in printed
+    assert f"done on {PYTHON_VERSION}." in printed
     assert [body for _, body in harness.fetch(harness.dead)] == [b'{"action": "hang"}']
+
+
+@pytest.mark.parametrize("pool", ["threads", "processes"])
+def test_handlers_own_process_pool_starts_no_second_worker(pod, harness, pool):
+    harness.publish(b"7")
+    (port,) = free_ports(1)
+
+    printed = workers(
+        pod,
+        *("run", "jobs:square", harness.queue),
+        MQ_URL=harness.broker.url(),
+        MQ_POOL=pool,
+        MQ_RETRIES="0",
+        MQ_COUNT="1",
+        MQ_HEALTH_PORT=str(port),
+    )
+
+    assert "squared: 49" in printed
