@@ -10,7 +10,7 @@ from devcluster.host.programs import Program
 from tests.support.environments import python_with
 
 PROGRAMS = Path(__file__).with_name("programs")
-NODE = Program("node", "nodejs", "24.16.0")  # Before 22.15, Node can't list the CAs that it trusts.
+NODE = Program("node", "nodejs", "26.10.0")
 
 
 def python(module: str) -> list[str]:
@@ -25,7 +25,7 @@ def node() -> list[str]:
 
 
 def spring(name: str = "spring") -> list[str]:
-    """Return the command for a Spring Boot program. It needs Java 17 and Maven."""
+    """Return the command for a Spring Boot program. It needs Java 25 and Maven 3.10."""
     downloads = cache_dir() / "clients/maven"
     folder = _build(name, ["mvn", "--quiet", f"-Dmaven.repo.local={downloads}", "package"])
     return ["java", "-jar", str(folder / "target/client.jar")]

@@ -1,7 +1,7 @@
 // Enforces NetworkPolicies in the tests. The other add-ons share its versions; see ../go_modules.py.
 module network-policies
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/cloudnativelabs/kube-router/v2 v2.1.0
