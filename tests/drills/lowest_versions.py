@@ -15,7 +15,6 @@ from packaging.requirements import Requirement
 
 from chartproof.shell import run
 from devcluster import REPOSITORY
-from devcluster.host.programs import Program
 from scripts.vendor import APPS, CONSTRAINTS, UV, compile_requirements, read_toml
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
@@ -27,8 +26,6 @@ SELECTIONS = {
     # No quick test uses watchfiles.
     "reload": (APPS, ["tests/rabbitmq_workers/cli/dev", "-k", "saves_reload"]),
 }
-OLDEST_PYTHON = Program("python3", "python", "3.11.17")
-"""The oldest supported Python. Old packages have no wheels for a newer one."""
 
 
 def lowest_versions(project: Path) -> Iterator[str]:
@@ -60,7 +57,7 @@ def install_lowest(project: Path, folder: Path) -> Path:
     compile_requirements("\n".join([*lowest_versions(project), *needed_by_tests()]), "-o", pins)
 
     venv = folder / "venv"
-    run([UV.path(), "venv", "--python", OLDEST_PYTHON.path(), venv])
+    run([UV.path(), "venv", "--python", sys.executable, venv])
     ours = (f"--editable={REPOSITORY}", f"--editable={APPS}")
     run([UV.path(), "pip", "install", "--python", venv, "--no-deps", "-r", pins, *ours])
     return venv / "bin/python"
