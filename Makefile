@@ -16,7 +16,7 @@ help:
 # pip's output goes to a log. If pip fails, only its last error is printed.
 PIP = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1
 PIP_ERROR = $$(grep -i error .venv/pip.log | grep -v ResolutionImpossible | tail -n 1)
-# `make vendor` pins every package in constraints.lock. A newer Python may have no wheel for a
+# `make vendor` pins every package in constraints.lock. Another platform may have no wheel for a
 # pinned version, so retry without the pins. In CI, don't retry: it would test versions that nobody
 # chose.
 PINS := constraints.lock
@@ -27,19 +27,19 @@ PIP_INSTALL = $(PIP_PINNED) $(if $(IN_CI),,|| { $(PIP_UNPINNED); }) || { \
   echo "cannot install the Python packages: $(PIP_ERROR); check the network or .venv/pip.log, and run again to continue" >&2; \
   exit 1; }
 
-# Without the package python3-venv, the Python of Debian and Ubuntu can't put pip into a virtual
+# Without the package python3.15-venv, the Python of Debian and Ubuntu can't put pip into a virtual
 # environment. Root installs that package. Any other user unpacks the distribution's wheel of pip,
 # with package lists of their own, because the system's lists may be missing or outdated.
 CREATE_VENV = $(PYTHON) -m venv --clear .venv > /dev/null || \
-  $(if $(filter 0,$(shell id -u)),{ $(INSTALL_PYTHON3_VENV); },( $(UNPACK_PIP) )) || { \
-  echo "$(PYTHON) cannot create a virtual environment. Install the package python3-venv as root, and run make again." >&2; \
+  $(if $(filter 0,$(shell id -u)),{ $(INSTALL_VENV_PACKAGE); },( $(UNPACK_PIP) )) || { \
+  echo "$(PYTHON) cannot create a virtual environment. Install the package python3.15-venv as root, and run make again." >&2; \
   exit 1; }
-INSTALL_PYTHON3_VENV = \
-  echo "$(PYTHON) cannot create a virtual environment, so installing python3-venv with apt-get" >&2; \
-  apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv
+INSTALL_VENV_PACKAGE = \
+  echo "$(PYTHON) cannot create a virtual environment, so installing python3.15-venv with apt-get" >&2; \
+  apt-get update && apt-get install --yes python3.15-venv && $(PYTHON) -m venv .venv
 OWN_APT = apt-get -qq -o Dir::State::Lists="$$PWD" -o Dir::Cache="$$PWD"
 UNPACK_PIP = \
-  echo "$(PYTHON) lacks python3-venv, so downloading pip with apt-get, which needs no root" >&2; \
+  echo "$(PYTHON) lacks python3.15-venv, so downloading pip with apt-get, which needs no root" >&2; \
   $(PYTHON) -m venv --clear --without-pip .venv && mkdir -p .venv/apt/partial && cd .venv/apt && \
   { $(OWN_APT) update; $(OWN_APT) download python3-pip-whl; } && dpkg-deb --extract *.deb . && \
   wheel=$$(echo usr/share/python-wheels/pip-*.whl) && \
@@ -181,9 +181,8 @@ site: .venv/ready ## build the documentation site in build/site; fails on a dead
 	$(BIN)/python -m scripts.docs_site
 
 # These tests can't run under coverage. The leak tests take coverage's growing data for a leak. A
-# file that shadows an import breaks coverage's own imports too. And in the restart tests, Python
-# 3.11 stalls traced code while the interrupt for a stuck handler is pending.
-UNTRACEABLE := test_leaks.py or shadows_an_import or test_restart.py
+# file that shadows an import breaks coverage's own imports too.
+UNTRACEABLE := test_leaks.py or shadows_an_import
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage erase
 	$(BIN)/coverage run -m pytest -k "not ($(UNTRACEABLE))" $(or $(ONLY),tests/rabbitmq_workers tests/chart/workers/test_app.py tests/docs/test_workers_page.py)

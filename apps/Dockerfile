@@ -1,4 +1,4 @@
-# The base may be any image with Python 3.11 to 3.15 as `python3`, its venv module, and pip 22.3+.
+# The base may be any image with Python 3.15 as `python3`, its venv module, and pip.
 ARG PYTHON_IMAGE=docker.io/library/python:3.15.1-slim
 
 FROM ${PYTHON_IMAGE} AS build

@@ -16,11 +16,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, test-python, test-slow]
+        target: [test, test-slow]
     container:
-      image: debian:bookworm
+      image: python:3.15-slim-bookworm
     steps:
-      - run: apt-get update && apt-get install --yes ca-certificates git gnupg make python3-venv
+      - run: apt-get update && apt-get install --yes ca-certificates git gnupg make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -47,6 +47,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.15"
       - if: matrix.engine == 'k3d'
         run: GOBIN="$HOME/.local/bin" go install github.com/k3d-io/k3d/v5@v5.8.3
       - run: make up ARGS="--engine ${{ matrix.engine }}"

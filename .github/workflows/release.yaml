@@ -43,7 +43,7 @@ jobs:
           echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_ENV"
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       # This job can sign and publish, so every download is checked against a committed hash.
       - name: Build the wheels
         run: |

@@ -116,15 +116,26 @@ def test_pin_without_a_wheel_fails_in_ci(tmp_path: Path, variables: dict[str, st
 
 @pytest.mark.slow
 @pytest.mark.extended
-def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> None:
+def test_make_up_with_an_older_python_says_which_python_it_needs(tmp_path: Path) -> None:
     clone = clone_project(tmp_path / "clone")
-    python = Program("python3", "python", "3.9.23").path()
+    python = Program("python3", "python", "3.11.17").path()
 
     done = run(["make", "up", f"PYTHON={python}"], cwd=clone, env={"MAKEFLAGS": ""}, check=False)
 
     ours, _makes = done.stderr.splitlines()
-    assert re.fullmatch(r"expected Python 3.11 or newer, .* 3.9.23; .* make up PYTHON=\S+", ours)
+    assert re.fullmatch(r"expected Python 3.15 or newer, .* 3.11.17; .* make up PYTHON=\S+", ours)
     assert not (clone / ".venv").exists()
+
+
+@pytest.mark.parametrize(("exit_code", "chosen"), [(0, "python3"), (1, "python3.15")])
+def test_make_takes_python3_unless_it_is_too_old(tmp_path, monkeypatch, exit_code, chosen):
+    monkeypatch.delenv("PYTHON", raising=False)
+    write_script(tmp_path / "python3", f"exit {exit_code}")
+    path = f"{tmp_path}{os.pathsep}{os.environ['PATH']}"
+
+    done = commands.make("--eval=try: ; @echo $(PYTHON)", "try", folder=REPOSITORY, PATH=path)
+
+    assert done.stdout == f"{chosen}\n"
 
 
 @pytest.mark.slow
@@ -143,7 +154,7 @@ def test_user_without_root_or_python3_venv_gets_a_virtual_environment_with_pip(
     done = commands.make(recipe, "try", "PYTHON=python3", folder=tmp_path, PATH=path)
 
     assert done.returncode == 0, done.stderr
-    assert "installing python3-venv" not in done.stderr
+    assert "installing python3.15-venv" not in done.stderr
     assert str(tmp_path) in run([tmp_path / ".venv/bin/python", "-m", "pip", "--version"]).stdout
 
 

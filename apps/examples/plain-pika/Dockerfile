@@ -1,5 +1,5 @@
 # Builds two images. Choose one with `--target producer` or `--target consumer`.
-FROM docker.io/library/python:3.13-slim AS base
+FROM docker.io/library/python:3.15-slim AS base
 # Set this to use a package mirror.
 ARG PIP_INDEX_URL
 RUN pip install --no-cache-dir pika==1.5.2

@@ -24,8 +24,8 @@ inputs:
     description: Also post it on the pull request, which needs the permission pull-requests write
     default: "false"
   python-version:
-    description: Python version, 3.11 or newer
-    default: "3.13"
+    description: Python version, 3.15 or newer
+    default: "3.15"
 runs:
   using: composite
   steps:

@@ -5,7 +5,7 @@ variables:
   CHARTPROOF: ""
 
 .chartproof:
-  image: python:3.13 # not slim: pip needs git for a git+https URL
+  image: python:3.15 # not slim: pip needs git for a git+https URL
   stage: test
   before_script:
     # -P keeps a pip.py in the repository from being run.
