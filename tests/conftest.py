@@ -11,9 +11,6 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import settings
 
-# Import early: Python 3.11 fails if leftover kr8s objects are garbage-collected and reported while
-# pytest rewrites a module.
-import chartproof.chart.helm.fake_api  # noqa: F401
 from chartproof.errors import ChartproofError
 from tests.support import needs, schedule
 from tests.support.isolation import isolate
@@ -99,7 +96,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_collection() -> Generator[None, object, object]:
     """Speed up collection by pausing the garbage collector.
 
-    Don't add `gc.freeze`: on Python 3.14, Hypothesis then takes a random generator for garbage.
+    Don't add `gc.freeze`: Hypothesis then takes a random generator for garbage.
     """
     gc.disable()
     try:

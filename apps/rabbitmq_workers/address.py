@@ -111,7 +111,7 @@ class TlsFiles:
     def context(self) -> ssl.SSLContext:
         """Build a context from the current files, which may be rotated. Raises OSError."""
         context = ssl.create_default_context(cafile=self.ca)
-        # Python 3.13's strict default refuses a CA made by a plain `openssl req -x509`.
+        # Python's strict default refuses a CA made by a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if self.cert:
             context.load_cert_chain(self.cert, self.key)

@@ -19,7 +19,7 @@ from admin.guard.__main__ import main
 from devcluster.host.forward import free_ports
 from tests.admin.services import Service, consuming
 from tests.support.broker import Broker
-from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.certificates import Authority
 from tests.support.management import answers_of, serving
 from tests.support.reconciler_pod import pod_spec
 from tests.support.waiting import wait_until
@@ -324,7 +324,6 @@ def test_certificate_is_verified_against_the_ca_and_server_name(
     guard: Guard, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     authority = Authority(tmp_path / "own")
-    be_strict_like_python_3_13(monkeypatch)
     with serving(fake_api_answers("4.2.10"), authority.issue("rabbit.example.com")) as url:
         assert "certificate verify failed" in guard(url, "4.3.6")[1]
         shutil.copy(authority.ca, tmp_path)

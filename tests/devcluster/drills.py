@@ -150,7 +150,7 @@ def firewall_rules(root: Path) -> str:
 def own_network() -> Iterator[None]:
     """Move this thread, and so the processes that it starts, into an empty network namespace."""
     with Path("/proc/self/ns/net").open() as original:
-        linux.unshare(linux.Namespace.NETWORK)
+        os.unshare(os.CLONE_NEWNET)
         try:
             run(["ip", "link", "set", "lo", "up"])
             yield

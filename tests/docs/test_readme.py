@@ -52,7 +52,6 @@ def test_package_declares_everything_that_it_imports(project: str, folder: str) 
     others = (
         modules
         - sys.stdlib_module_names
-        - {"annotationlib"}  # in the standard library from Python 3.14
         - {"chartproof", "_workers_launcher", "pydantic_core", "rabbitmq_workers"}
     )
     assert others

@@ -1,12 +1,9 @@
 """A certificate authority for tests."""
 
-import ssl
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
-from typing import Any
 
-import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -72,21 +69,6 @@ def _alternative_name(name: str) -> x509.GeneralName:
         return x509.IPAddress(ip_address(name))
     except ValueError:
         return x509.DNSName(name)
-
-
-def be_strict_like_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Turn on VERIFY_X509_STRICT in new TLS contexts, which is the default from Python 3.13.
-
-    That flag rejects a CA without the key usage extension, such as `Authority`.
-    """
-    create = ssl.create_default_context
-
-    def strict(*arguments: Any, **keywords: Any) -> ssl.SSLContext:
-        context = create(*arguments, **keywords)
-        context.verify_flags |= ssl.VERIFY_X509_STRICT
-        return context
-
-    monkeypatch.setattr(ssl, "create_default_context", strict)
 
 
 def pem(certificate: x509.Certificate) -> bytes:

@@ -23,7 +23,6 @@ from typing import IO
 from chartproof.errors import ChartproofError
 from devcluster import REPOSITORY
 from devcluster.engines import linux
-from devcluster.engines.linux import Namespace
 
 FORWARDED_SIGNALS = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
 KILL = signal.SIGUSR1
@@ -101,7 +100,7 @@ def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[byt
 
 
 def isolated(
-    namespaces: Namespace,
+    namespaces: int,
     user: tuple[int, int],
     inside: Callable[[], None],
     lifeline: IO[str] | None = None,
@@ -112,7 +111,7 @@ def isolated(
     when `lifeline` closes. Raises OSError.
     """
     outside = os.geteuid(), os.getegid()
-    linux.unshare(namespaces)
+    os.unshare(namespaces)
     linux.map_user(*user, outside)
 
     child = os.fork()
@@ -146,7 +145,7 @@ def main() -> None:
     if container.network:
         linux.join(Path(container.network))
 
-    namespaces = Namespace.USER | Namespace.MOUNT | Namespace.PROCESS | Namespace.HOSTNAME
+    namespaces = os.CLONE_NEWUSER | os.CLONE_NEWNS | os.CLONE_NEWPID | os.CLONE_NEWUTS
     user = (container.user, container.group)
     try:
         code = isolated(namespaces, user, container.enter, lifeline=sys.stdin)

@@ -89,7 +89,7 @@ def complete_user_variables() -> None:
     # Some libraries, such as aiomysql, ask for the user's name when they are imported.
     try:
         getpass.getuser()
-    except KeyError, OSError:  # KeyError before Python 3.13
+    except OSError:
         os.environ["USER"] = "worker"
 
 

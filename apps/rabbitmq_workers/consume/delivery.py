@@ -1,6 +1,5 @@
 """A delivery, and how its handler ended."""
 
-import inspect
 from contextlib import suppress
 from traceback import walk_tb
 from typing import Any, NamedTuple
@@ -10,8 +9,6 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.headers import CARRIED_DELIVERY_COUNT, DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
-
-RESUMABLE = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 
 
 class Delivery(NamedTuple):
@@ -118,12 +115,8 @@ def release(failures: Failures) -> Failures:
 
 def _clear_traceback(error: BaseException) -> None:
     for frame, _ in walk_tb(error.__traceback__):
-        # Before Python 3.13, clearing the frame of a suspended coroutine closes it.
-        if not frame.f_code.co_flags & RESUMABLE:
-            with suppress(RuntimeError):  # The frame is still running.
-                frame.clear()
-                # Before Python 3.13, Sentry leaves a copy of the variables. Reading renews it.
-                _ = frame.f_locals
+        with suppress(RuntimeError):  # The frame is still running, or suspended.
+            frame.clear()
     error.with_traceback(None)
 
 

@@ -11,7 +11,6 @@ import pytest
 from devcluster.host.forward import free_ports
 from installer import wait_for_broker
 from tests.support.broker import Broker
-from tests.support.certificates import be_strict_like_python_3_13
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -32,10 +31,9 @@ def test_wait_with_a_valid_login_over_mutual_tls_ends_without_a_word(broker: Bro
         assert (process.communicate()[0], process.returncode) == ("", 0)
 
 
-def test_login_on_python_3_13_trusts_an_authority_without_key_usage(
+def test_login_trusts_an_authority_without_key_usage(
     broker: Broker, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    be_strict_like_python_3_13(monkeypatch)
     monkeypatch.setattr(wait_for_broker, "TIMEOUT_SECONDS", 1)
     for name, value in broker.tls().items():
         monkeypatch.setenv(f"MQ_{name.upper()}", str(value))

@@ -1,7 +1,6 @@
 """Loading a chart, and the errors for invalid files, which name the line."""
 
 import shutil
-import sys
 from importlib.metadata import version
 from pathlib import Path
 
@@ -117,8 +116,7 @@ def test_load_error_names_the_unreadable_file(
 @pytest.mark.parametrize(
     ("file", "depth"),
     [
-        # Python 3.11 fails at 5,000 levels. Newer versions may not, so exceed Helm's 10,000.
-        ("values.yaml", 5000 if sys.version_info < (3, 12) else 20_000),
+        ("values.yaml", 20_000),  # Helm's limit is 10,000.
         ("values.schema.json", 5000),
     ],
 )

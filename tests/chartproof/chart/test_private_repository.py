@@ -8,7 +8,7 @@ import pytest
 
 from chartproof.chart.helm import helm_sdk
 from chartproof.shell import run
-from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.certificates import Authority
 from tests.support.web_server import index, serving
 
 
@@ -66,7 +66,6 @@ def test_redirect_to_http_gets_no_password(monkeypatch: pytest.MonkeyPatch, tmp_
 def test_private_ca_is_trusted_only_once_it_is_in_the_systems_store(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    be_strict_like_python_3_13(monkeypatch)
     company = Authority(tmp_path / "company")
     run(["openssl", "rehash", company.folder])
     # While this is set, httpx ignores SSL_CERT_DIR, which can then stand for the system's store.

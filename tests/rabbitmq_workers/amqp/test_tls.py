@@ -9,7 +9,7 @@ import pytest
 from rabbitmq_workers.address import TlsFiles
 from rabbitmq_workers.cli.dev.topology import Management, ManagementError
 from rabbitmq_workers.settings import load_connection
-from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.certificates import Authority
 from tests.support.harness import WorkerHarness
 from tests.support.management import serving
 
@@ -80,6 +80,5 @@ def test_management_api_cert_is_verified_against_tls_server_name(
             Management(url, wrong).put("/policy", {})
 
 
-def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
-    be_strict_like_python_3_13(monkeypatch)
+def test_context_accepts_a_plain_private_ca() -> None:
     assert not TlsFiles().context().verify_flags & ssl.VERIFY_X509_STRICT

@@ -55,14 +55,9 @@ def test_user_gets_a_name_only_if_it_has_none(
         assert getpass.getuser() == expected
 
 
-@pytest.mark.parametrize("error", [KeyError, OSError], ids=["before Python 3.13", "since 3.13"])
-def test_user_without_an_account_gets_a_name_whichever_error_python_raises(
-    monkeypatch: pytest.MonkeyPatch, error: type[Exception]
-) -> None:
-    """The default image may have a newer Python than the one that runs the tests."""
-
+def test_user_without_an_account_gets_a_name(monkeypatch: pytest.MonkeyPatch) -> None:
     def find_no_user() -> str:
-        raise error
+        raise OSError
 
     with monkeypatch.context() as patch:
         patch.setattr(getpass, "getuser", find_no_user)

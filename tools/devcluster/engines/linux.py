@@ -1,4 +1,4 @@
-"""System calls for containers that Python 3.11 doesn't wrap."""
+"""System calls for containers that Python doesn't wrap."""
 
 import ctypes
 import enum
@@ -17,16 +17,6 @@ _IFF_UP = 1  # linux/if.h
 _SYS_PIDFD_OPEN = 434  # asm/unistd.h, the same on amd64 and arm64
 
 
-class Namespace(enum.IntFlag):
-    """Namespace flags of unshare(2) (linux/sched.h)."""
-
-    MOUNT = 0x00020000
-    HOSTNAME = 0x04000000
-    USER = 0x10000000
-    PROCESS = 0x20000000
-    NETWORK = 0x40000000
-
-
 class _Mount(enum.IntFlag):
     """Flags of mount(2) (linux/mount.h)."""
 
@@ -38,14 +28,9 @@ class _Mount(enum.IntFlag):
     SHARED = 1 << 20
 
 
-def unshare(namespaces: Namespace) -> None:
-    """Enter new namespaces; a PID namespace applies only to children. Raises OSError."""
-    _check(_LIBC.unshare(int(namespaces)), "unshare")
-
-
 def try_namespaces() -> None:
     """Enter new namespaces, and use the privileges that a node needs there. Raises OSError."""
-    unshare(Namespace.MOUNT | Namespace.NETWORK | Namespace.PROCESS)
+    os.unshare(os.CLONE_NEWNS | os.CLONE_NEWNET | os.CLONE_NEWPID)
     keep_mounts_private()
     with socket.socket() as probe:  # `ip link set lo up`, where ip may be missing
         fcntl.ioctl(probe, _SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", _IFF_UP))
@@ -64,7 +49,7 @@ def open_process(pid: int) -> int:
 def join(namespace: Path) -> None:
     """Enter a namespace by its file under /proc. Raises OSError."""
     with namespace.open() as file:
-        _check(_LIBC.setns(file.fileno(), 0), f"setns {namespace}")
+        os.setns(file)
 
 
 def map_user(user: int, group: int, outside: tuple[int, int]) -> None:

@@ -46,7 +46,7 @@ def check(connection: socket.socket, host: str, url: SplitResult) -> None:
     """Raise OSError if the broker refuses the login, or lacks a queue."""
     if url.scheme == "amqps":
         context = ssl.create_default_context(cafile=os.getenv("MQ_TLS_CA"))
-        # Python 3.13 verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
+        # Python verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if "MQ_TLS_CERT" in os.environ:
             context.load_cert_chain(os.environ["MQ_TLS_CERT"], os.environ["MQ_TLS_KEY"])

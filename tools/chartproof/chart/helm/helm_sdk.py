@@ -344,7 +344,7 @@ def _load_sdk() -> ModuleType:
             raise
         raise ChartproofError(
             f"cannot load Helm's library: {SUPPORTED_SYSTEMS}; "
-            "instead of Alpine, use an image such as python:3.13-slim"
+            "instead of Alpine, use an image such as python:3.15-slim"
         ) from error
 
     return helm_python

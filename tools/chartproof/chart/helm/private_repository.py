@@ -46,7 +46,7 @@ def _tls() -> ssl.SSLContext:
     """Trust the system's CAs as Helm does. Keep httpx's too, as Python on macOS may find none."""
     context = httpx.create_ssl_context()
     context.load_default_certs()
-    # From Python 3.13, this flag refuses many company CAs that Helm accepts.
+    # This default flag refuses many company CAs that Helm accepts.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 

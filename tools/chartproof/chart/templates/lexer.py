@@ -11,8 +11,7 @@ GAP = "\0"
 """The placeholder for an action, which matches any output."""
 
 # As in text/template/parse/lex.go, a trim marker is a minus next to whitespace. The atomic group
-# keeps an unclosed action from backtracking exponentially. Don't use `*+`: before 3.11.5, as in
-# Debian 12, Python mismatches it around a lookahead (gh-106052).
+# keeps an unclosed action from backtracking exponentially.
 _ACTION = re.compile(
     rf"""\{{\{{(?P<trim>-(?=\s))?\s*(?:
       /\*.*?\*/\s*-?\}}\}}

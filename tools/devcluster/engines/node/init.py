@@ -30,7 +30,7 @@ Component = Mapping[str, Any]
 
 def enter_root(overlay: Mapping[str, str], binds: Mapping[str, str]) -> None:
     """Make an overlay the root of a new mount namespace. `binds` maps targets to host folders."""
-    linux.unshare(linux.Namespace.MOUNT)
+    os.unshare(os.CLONE_NEWNS)
     linux.keep_mounts_private()
 
     root = Path(overlay["target"])

@@ -52,7 +52,7 @@ class Authority:
         is_authority: bool = False,
         hosts: Hosts = (),
     ) -> x509.Certificate:
-        """Sign a certificate with the RFC 5280 extensions that Python 3.13 requires."""
+        """Sign a certificate with the RFC 5280 extensions that Python requires."""
         now = datetime.now(UTC)
         issuer_key, public_key = self._key.public_key(), key.public_key()
         usage = x509.KeyUsage(

@@ -153,7 +153,7 @@ class Management:
 
         ca = self._settings.folder / "ca.crt"
         context = ssl.create_default_context(cafile=ca if ca.exists() else None)
-        # Python 3.13 verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
+        # Python verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         return context
 
