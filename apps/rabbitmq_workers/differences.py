@@ -7,28 +7,18 @@ model, "7" to 7. A model or a dataclass is already complete, so its fields must 
 from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import fields, is_dataclass
-from functools import lru_cache, partial
+from dataclasses import dataclass, fields, is_dataclass, replace
+from functools import cached_property, lru_cache, partial
 from math import isfinite
 from pathlib import PurePath
-from types import NoneType, UnionType
-from typing import (
-    Annotated,
-    Any,
-    NamedTuple,
-    NewType,
-    NotRequired,
-    Required,
-    Union,
-    get_args,
-    get_origin,
-    get_type_hints,
-)
+from types import NoneType
+from typing import Any, get_args, get_origin
 
 from pydantic import BaseModel, RootModel, TypeAdapter
 from pydantic_core import to_json
 
-from rabbitmq_workers.payloads import is_record, unalias
+from rabbitmq_workers.payloads import is_record
+from rabbitmq_workers.type_hints import EXTRA_ITEMS, find_fields, find_members, split_generic
 
 ARRAYS = (list, tuple, set, frozenset, deque)
 PLAIN = (str, dict, *ARRAYS)
@@ -48,7 +38,8 @@ NOT_FINITE = (
 )
 
 
-class Place(NamedTuple):
+@dataclass
+class Place:
     """Where a value is among a task's arguments."""
 
     path: str
@@ -57,10 +48,15 @@ class Place(NamedTuple):
     is_complete: bool = False
     """True inside a model or a dataclass, whose validators have already run."""
 
-    @property
+    @cached_property
     def members(self) -> list[Any]:
         """The types that the annotations allow, besides None."""
-        return [member for each in self.annotations for member in _find_members(each)]
+        return [
+            member.hint
+            for each in self.annotations
+            for member in find_members(each)
+            if member.hint is not NoneType
+        ]
 
     def enter(self, key: object) -> Place:
         """Return the place of a field, of a dict's value, or of the item with this index."""
@@ -90,7 +86,7 @@ def _compare_by_kind(place: Place, sent: Any, received: Any) -> Iterator[str]:
         yield f"{place.path} would arrive as {kinds}. {AMBIGUOUS}"
     elif isinstance(sent, RootModel):
         root = received.root if isinstance(received, RootModel) else received
-        yield from _compare(place.enter("root")._replace(is_complete=True), sent.root, root)
+        yield from _compare(replace(place.enter("root"), is_complete=True), sent.root, root)
     elif isinstance(received, RootModel):
         yield from _compare(place.enter("root"), sent, received.root)
     elif _is_instance(sent) and _is_instance(received):
@@ -109,7 +105,7 @@ def _compare_by_kind(place: Place, sent: Any, received: Any) -> Iterator[str]:
 
 def _compare_fields(place: Place, sent: object, received: object) -> Iterator[str]:
     """Compare two models or dataclasses. Their classes may differ if every field arrives."""
-    inside = Place(place.path, [type(received)], is_complete=True)
+    inside = Place(place.path, _find_variants(place, type(received)), is_complete=True)
     arrived = _fields(received)
 
     for name, value in _fields(sent).items():
@@ -123,17 +119,26 @@ def _compare_fields(place: Place, sent: object, received: object) -> Iterator[st
             yield from _compare(inside.enter(name), value, arrived[name])
 
 
+def _find_variants(place: Place, record: type) -> list[Any]:
+    """Return a generic class as the annotation has it: with arguments, and maybe several times."""
+    if not hasattr(record, "__parameters__"):
+        return [record]
+
+    generic, _ = split_generic(record)
+    return [member for member in place.members if split_generic(member)[0] is generic] or [record]
+
+
 def _compare_entries(place: Place, sent: object, received: object) -> Iterator[str]:
     """Compare a dict with a dict, or with a model or a dataclass."""
     given, arrived = _fields(sent), _fields(received)
     if _is_instance(sent):
-        place = place._replace(is_complete=False)  # Its serializers decide what the dict holds.
+        place = replace(place, is_complete=False)  # Its serializers decide what the dict holds.
 
     for key in given:
         if key in arrived and not _are_equal(given[key], arrived[key]):
             inside = place.enter(key)
             if isinstance(received, BaseModel) and key not in received.model_fields_set:
-                inside = inside._replace(is_complete=True)  # The model reads only the key's alias.
+                inside = replace(inside, is_complete=True)  # The model reads only the key's alias.
             yield from _compare(inside, given[key], arrived[key])
 
     if _is_instance(sent) or _is_instance(received):
@@ -169,7 +174,7 @@ def _compare_unordered(place: Place, sent: Collection[Any], received: Any) -> It
         return
 
     by_text = {_text(item): item for item in received}
-    inside = place.enter(0)._replace(path=f"{place.path}.*")
+    inside = replace(place.enter(0), path=f"{place.path}.*")
 
     def differ(item: object, other: object) -> bool:
         return any(_compare(inside, item, other))
@@ -217,7 +222,7 @@ def _validate_fields(model: type[BaseModel], values: Mapping[str, Any]) -> Mappi
 
 
 def _has_validator(annotation: Any) -> bool:
-    return any(hasattr(each, "func") for each in getattr(unalias(annotation), "__metadata__", ()))
+    return any(hasattr(each, "func") for each in getattr(annotation, "__metadata__", ()))
 
 
 def _is_other_member(place: Place, sent: object, received: object) -> bool:
@@ -249,41 +254,20 @@ def _has_become_text(key: object, new_key: object) -> bool:
     return isinstance(new_key, str) and not to_json(key).startswith(b'"')
 
 
-def _find_members(annotation: Any) -> Iterator[Any]:
-    annotation = unalias(annotation)
-    if get_origin(annotation) in (Annotated, NotRequired, Required):
-        yield from _find_members(get_args(annotation)[0])
-    elif get_origin(annotation) in (Union, UnionType):
-        for argument in get_args(annotation):
-            yield from _find_members(argument)
-    elif isinstance(annotation, NewType):
-        yield from _find_members(annotation.__supertype__)
-    elif annotation is not NoneType:
-        yield annotation
-
-
 def _annotation_at(container: Any, key: object) -> Any:
     """Return the annotation of a container's field, value or item, or Any if it has none."""
-    if is_record(container):
-        return _hints(container).get(key, Any)
+    kind = get_origin(container) or container
+    if is_record(kind):
+        hints = find_fields(container)
+        return hints[key] if key in hints else hints.get(EXTRA_ITEMS, Any)
 
-    if isinstance(container, type) and hasattr(container, "_fields"):  # a NamedTuple
-        return dict(enumerate(_hints(container).values())).get(key, Any)  # type: ignore[call-overload]
+    if isinstance(kind, type) and hasattr(kind, "_fields"):  # a NamedTuple
+        return dict(enumerate(find_fields(container).values())).get(key, Any)  # type: ignore[call-overload]
 
     arguments = [each for each in get_args(container) if each is not Ellipsis]
-    if get_origin(container) is tuple and isinstance(key, int) and key < len(arguments):
+    if kind is tuple and isinstance(key, int) and key < len(arguments):
         return arguments[key]
     return arguments[-1] if arguments else Any
-
-
-@lru_cache(maxsize=1024)
-def _hints(record: Any) -> dict[Any, Any]:
-    if issubclass(record, BaseModel):
-        return {name: field.rebuild_annotation() for name, field in record.model_fields.items()}
-
-    with suppress(NameError):  # Pydantic also finds names that are local to a function.
-        return get_type_hints(record, include_extras=True)
-    return {}
 
 
 @lru_cache(maxsize=1024)

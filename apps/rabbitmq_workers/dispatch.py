@@ -3,7 +3,8 @@
 1. A message goes to the handler of its type.
 2. If the type doesn't decide, it goes to the handler with a matching exchange and routing key.
 3. A queue's only handler takes every message that contradicts neither its types nor its keys.
-4. The rest goes to the handler with `type="*"`, or fails.
+4. The rest goes to the handler with `type="*"`.
+5. Without such a handler, it goes to the only handler whose generic model it may be, or fails.
 """
 
 import difflib
@@ -77,6 +78,8 @@ class Handler:
     types: tuple[str, ...]
     """The message types from `type=`, or else from the annotation's classes. May be empty."""
     keys: Keys | None
+    synonyms: tuple[re.Pattern[str], ...]
+    """The other types that the annotation's generic models may be published as."""
 
     def allows_type(self, kind: str | None) -> bool:
         """Return True unless a message's type contradicts the handler's."""
@@ -87,6 +90,11 @@ class Handler:
     def allows_key(self, message: Message) -> bool:
         """Return True unless the message came through an exchange and misses the handler's keys."""
         return not self.keys or not message.original_exchange or self.keys.match(message)
+
+    def takes_synonym(self, message: Message) -> bool:
+        """Return True if the message may be one of the handler's generic models."""
+        matches = (pattern.fullmatch(message.type or "") for pattern in self.synonyms)
+        return any(matches) and self.allows_key(message)
 
     def __str__(self) -> str:
         return str(self.spec)
@@ -137,7 +145,7 @@ class HandlerTable:
             if lone.allows_type(kind) and lone.allows_key(message):
                 return lone
 
-        return self._find_catch_all(message)
+        return self._find_catch_all(message) or self._find_by_synonym(message)
 
     def explain(self, message: Message) -> UnknownTypeError:
         """Return the error for a message that has no handler."""
@@ -182,6 +190,12 @@ class HandlerTable:
         allowed = [each for each in self._catch_alls if each.allows_key(message)]
         without_keys = [each for each in allowed if not each.keys]
         return _only(without_keys or allowed)
+
+    def _find_by_synonym(self, message: Message) -> Handler | None:
+        if message.type in self._by_type:
+            return None
+
+        return _only([each for each in self._specific if each.takes_synonym(message)])
 
     def _describe_expected(self, message: Message) -> str:
         expected = []
@@ -236,13 +250,14 @@ def _create_handlers(
     handlers = []
     for spec in specs:
         types = spec.types or tuple(payloads.find_types(spec.signature.payload))
+        synonyms = {} if spec.types else payloads.find_synonyms(spec.signature.payload)
         keys = Keys.from_handler(spec, queue, exchange_types)
 
         name = spec.name
         if counts[name] > 1:  # such as a `handle` in each module
             marks = [*types[:1], str(keys)] if keys else types[:1]
             name = f"{name}[{' '.join(marks)}]"
-        handlers.append(Handler(name, spec, types, keys))
+        handlers.append(Handler(name, spec, types, keys, tuple(synonyms.values())))
     return handlers
 
 

@@ -16,12 +16,13 @@ from typing import Any, TypeVar, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
-from rabbitmq_workers import payloads
+from rabbitmq_workers import payloads, type_hints
 from rabbitmq_workers.errors import ConfigError, Reject, Retry, ungroup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
-from rabbitmq_workers.payloads import Decoder, type_name
+from rabbitmq_workers.payloads import Decoder
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.type_hints import type_name
 
 type Manager = AbstractContextManager[object] | AbstractAsyncContextManager[object]
 type _ManagerOrGenerator = Manager | Iterator[object] | AsyncIterator[object]
@@ -118,14 +119,10 @@ class Signature:
             return cls(payload, payloads.create_decoder(payload), is_batch, takes_message)
         except ConfigError as error:
             reason = f"which is ambiguous. {error}"
-        except PydanticUndefinedAnnotation as error:
-            reason = (
-                f"which uses the undefined name {error.name!r}. Import that name in the module of"
-                " the class that uses it."
-            )
-        except (PydanticUserError, TypeError, ValueError) as error:
-            cure = payloads.find_cure(error) or f"Use {TYPES}."
-            reason = f"which a worker can't read from a message's body. {cure}"
+        except PydanticUserError, TypeError, ValueError:
+            reason = f"which a worker can't read from a message's body. Use {TYPES}."
+        except Exception as error:  # A field's annotation may run a lazy import.
+            reason = explain_unresolved(error)
 
         subject = describe_parameter(handler, positional[0])
         raise ConfigError(f"{subject} has the annotation {type_name(annotation)}, {reason}")
@@ -360,12 +357,43 @@ def resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any
     if parameter.annotation is parameter.empty:
         return Message
 
+    # The other annotations aren't evaluated: they may use names that only type checkers import.
+    function = loader.find_definition(handler)
+    names = {"Message": Message, **getattr(function, "__globals__", {})}
     try:
-        return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
+        return type_hints.expand(type_hints.evaluate(parameter.annotation, names, function))
     except Exception as error:
-        written = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)
+        written = loader.quote_annotation(handler, parameter.name)
         raise UndefinedNameError(
-            f"{describe_parameter(handler, parameter)} has the annotation {written}, which can't be"
-            f" evaluated: {error}. Define or import the name at the top level of the module, and"
-            " not under `if TYPE_CHECKING`."
+            f"{describe_parameter(handler, parameter)} has the annotation {written},"
+            f" {explain_unresolved(error)}"
         ) from None
+
+
+def explain_unresolved(error: Exception) -> str:
+    """Return the end of an error about an annotation whose evaluation has raised."""
+    if isinstance(error, PydanticUndefinedAnnotation):
+        # Pydantic reports a failed lazy import as a NameError, which it then wraps.
+        original = getattr(error.__cause__, "__cause__", None)
+        if isinstance(original, ImportError):
+            return explain_unresolved(original)
+        return (
+            f"which uses the undefined name {error.name!r}. Import that name in the module of the"
+            " class that uses it."
+        )
+    if isinstance(error, ImportError):
+        return (
+            f"which needs an import that fails: {error}. Correct the import, or install the package"
+            " that provides it."
+        )
+    if isinstance(error.__cause__, ImportError):  # Python's note on a lazy module that raises
+        return (
+            f"which needs a module whose import raised {type(error).__name__}:"
+            f" {error}{loader.raised_at(error)}."
+        )
+    if isinstance(error, NameError):
+        return (
+            f"which can't be evaluated: {error}. Define or import the name at the top level of the"
+            " module, and not under `if TYPE_CHECKING`."
+        )
+    return f"which can't be evaluated: {error}. Correct the annotation."

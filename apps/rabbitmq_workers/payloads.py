@@ -1,12 +1,13 @@
 """Payloads: the message type of each class, and how a body becomes what a handler takes."""
 
+import re
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable
 from dataclasses import is_dataclass
-from types import NoneType, UnionType
-from typing import Annotated, Any, NewType, Union, get_args, get_origin
+from types import NoneType
+from typing import Annotated, Any, Union, get_args, get_origin
 
-from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
+from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from rabbitmq_workers.errors import (
     ConfigError,
@@ -15,6 +16,15 @@ from rabbitmq_workers.errors import (
     UnknownTypeError,
 )
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, decode_short_string
+from rabbitmq_workers.type_hints import (
+    Member,
+    expand,
+    find_members,
+    is_model,
+    read_unbound,
+    split_generic,
+    type_name,
+)
 
 type Decoder = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
@@ -105,7 +115,7 @@ def create_decoder(annotation: Any) -> Decoder | None:
 
     Raises pydantic's errors for a type that it can't validate, or ConfigError like `find_types`.
     """
-    annotation = unalias(annotation)
+    annotation = expand(annotation)
     if is_message(annotation):
         return None
     if annotation is bytes:
@@ -113,8 +123,9 @@ def create_decoder(annotation: Any) -> Decoder | None:
     if annotation is str:
         return _decode_text
 
-    members = _find_members(annotation)
-    if len(members) > 1 and (str in members or bytes in members):
+    members = list(find_members(annotation))
+    is_union = any(member.hint != members[0].hint for member in members)
+    if is_union and any(member.hint in (str, bytes) for member in members):
         raise TypeError(
             "A union can't include str or bytes, because a body may or may not be JSON."
         )
@@ -129,13 +140,28 @@ def find_types(annotation: Any) -> dict[str, type]:
 
     Raises ConfigError if two classes have one name.
     """
-    by_name: dict[str, type] = {}
-    for record in filter(is_record, _find_members(annotation)):
-        name = type_of(record)
-        other = by_name.setdefault(name, record)
-        if other is not record:
-            raise ConfigError(describe_name_clash(name, other, record))
-    return by_name
+    return {name: _class_of(member) for name, member in _find_records(annotation).items()}
+
+
+def find_synonyms(annotation: Any) -> dict[str, re.Pattern[str]]:
+    """Map the message type of each generic model in an annotation to its other possible types.
+
+    `Envelope(data=order)` is published as "Envelope", and `Envelope[Order](data=order)` as
+    "Envelope[Order]". A handler's annotation may be written in either way too.
+    """
+    synonyms = {}
+    for name, record in find_types(annotation).items():
+        generic, arguments = split_generic(record)
+        if not (is_model(generic) and generic.__pydantic_generic_metadata__["parameters"]):
+            continue
+
+        arguments = tuple(map(expand, arguments or map(read_unbound, generic.__parameters__)))
+        if all(argument is Any for argument in arguments):
+            with_arguments = re.escape(generic.__name__) + r"\[.*"
+        else:
+            with_arguments = re.escape(generic.model_parametrized_name(arguments))
+        synonyms[name] = re.compile(f"{re.escape(type_of(generic))}|{with_arguments}")
+    return synonyms
 
 
 def describe_name_clash(name: str, *records: type) -> str:
@@ -147,48 +173,18 @@ def describe_name_clash(name: str, *records: type) -> str:
     )
 
 
-def find_cure(error: Exception) -> str | None:
-    """Return advice for an annotation that pydantic has refused, if its cause is a usual one."""
-    if getattr(error, "code", None) == "typed-dict-version":
-        return "Before Python 3.12, import TypedDict from typing_extensions."
-    return None
-
-
 def describe_type(message: Message) -> str:
     """Return "the type 'Order'" or "no type"."""
     return f"the type {message.type!r}" if message.type else "no type"
 
 
-def unalias(annotation: Any) -> Any:
-    """Return what a `type` statement stands for, or else the annotation itself."""
-    while type(annotation).__name__ == "TypeAliasType":  # of typing or typing_extensions
-        annotation = annotation.__value__
-    return annotation
-
-
 def is_message(annotation: Any) -> bool:
     """Return True for Message, and for annotations such as `object` that also get the Message."""
-    if _is_union(annotation):
+    if get_origin(annotation) is Union:
         return set(get_args(annotation)) == {Message, type(None)}
 
     is_protocol = getattr(annotation, "_is_protocol", False) and get_origin(annotation) is None
     return is_protocol or any(annotation is each for each in (Message, Any, object))
-
-
-def type_name(annotation: Any) -> str:
-    """Format an annotation without its modules, such as `list[Placed | Cancelled]`."""
-    origin, arguments = get_origin(annotation), get_args(annotation)
-    if origin is Annotated:
-        return type_name(arguments[0])
-    if _is_union(annotation):
-        return " | ".join(map(type_name, arguments))
-    if origin is not None and arguments:
-        return f"{type_name(origin)}[{', '.join(map(type_name, arguments))}]"
-    if isinstance(annotation, str):  # a value of a Literal
-        return repr(annotation)
-    if annotation is Ellipsis:
-        return "..."
-    return str(getattr(annotation, "__name__", annotation)).replace("NoneType", "None")
 
 
 class JsonDecoder:
@@ -225,13 +221,17 @@ class _UnionDecoder:
     def __init__(self, annotation: Any) -> None:
         TypeAdapter(annotation)  # Refuses a member that can't be read from a body.
 
-        members = _find_members(annotation)
-        records = find_types(annotation)
-        self._by_type = {name: JsonDecoder(members[record]) for name, record in records.items()}
+        records = _find_records(annotation)
+        self._synonyms = find_synonyms(annotation)
+        self._by_type = {name: JsonDecoder(each.validated_as) for name, each in records.items()}
 
     def __call__(self, message: Message) -> object:
         if decode := self._by_type.get(message.type or ""):
             return decode(message)
+
+        meant = [name for name, it in self._synonyms.items() if it.fullmatch(message.type or "")]
+        if len(meant) == 1:
+            return self._by_type[meant[0]](message)
 
         raise UnknownTypeError(
             f"The message has {describe_type(message)}, but the handler takes"
@@ -240,13 +240,43 @@ class _UnionDecoder:
         )
 
 
-def _needs_type(members: dict[Any, Any]) -> bool:
+def _find_records(annotation: Any) -> dict[str, Member]:
+    """Return the member for each message type. Raises ConfigError if two have one type."""
+    by_name: dict[str, Member] = {}
+    for member in find_members(expand(annotation)):
+        record = _class_of(member)
+        if not is_record(record):
+            continue
+
+        name = type_of(record)
+        other = by_name.get(name, member)
+        if _class_of(other) is not record:
+            raise ConfigError(describe_name_clash(name, _class_of(other), record))
+        if other.hint != member.hint and other.validated_as is not member.validated_as:
+            first, second = (f"{record.__module__}.{type_name(it.hint)}" for it in (other, member))
+            raise ConfigError(
+                f"The classes {first} and {second} both have the message type {name!r}. Give each"
+                " kind of message its own class, or its own queue and handler."
+            )
+        by_name[name] = member
+    return by_name
+
+
+def _class_of(member: Member) -> Any:
+    """Return `Box` for the dataclass `Box[Order]`, whose instances don't know their arguments."""
+    return get_origin(member.hint) or member.hint
+
+
+def _needs_type(members: list[Member]) -> bool:
     """Return True if only the message's type can select a member of the union.
 
     Members under one pydantic discriminator share an annotation, and so count as one choice.
     """
-    choices = [annotation for member, annotation in members.items() if member is not NoneType]
-    return any(choice is not choices[0] for choice in choices)
+    choices = [member for member in members if member.hint is not NoneType]
+    return any(
+        each.hint != choices[0].hint and each.validated_as is not choices[0].validated_as
+        for each in choices
+    )
 
 
 def _decode_text(message: Message) -> str:
@@ -307,39 +337,3 @@ def _format_errors(error: ValidationError) -> str:
     if error.error_count() > MAX_FIELDS:
         lines.append(f"It has {error.error_count()} errors in all.")
     return " ".join(lines)
-
-
-def _is_union(annotation: Any) -> bool:
-    return get_origin(annotation) in (Union, UnionType)
-
-
-def _find_members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
-    """Map each member of a union to the annotation that validates it. A non-union is one member."""
-    annotation = unalias(annotation)
-
-    if _is_union(annotation):
-        members: dict[Any, Any] = {}
-        for argument in get_args(annotation):
-            members |= _find_members(argument, metadata)
-        return members
-
-    whole = Annotated[(annotation, *metadata)] if metadata else annotation
-    if get_origin(annotation) is Annotated:
-        inner, *inner_metadata = get_args(annotation)
-        if _has_discriminator(annotation):
-            return dict.fromkeys(_find_members(inner), whole)
-        return _find_members(inner, (*inner_metadata, *metadata))
-
-    if isinstance(annotation, NewType):
-        return _find_members(annotation.__supertype__, metadata)
-    if is_record(get_origin(annotation)):  # a generic dataclass
-        return {get_origin(annotation): whole}
-    return {annotation: whole}
-
-
-def _has_discriminator(annotation: Any) -> bool:
-    return any(map(_is_discriminator, getattr(annotation, "__metadata__", ())))
-
-
-def _is_discriminator(metadata: object) -> bool:
-    return isinstance(metadata, Discriminator) or bool(getattr(metadata, "discriminator", None))

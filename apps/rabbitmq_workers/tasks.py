@@ -18,7 +18,7 @@ from typing import (
     overload,
 )
 
-from pydantic import PydanticUndefinedAnnotation, PydanticUserError
+from pydantic import PydanticUserError
 from pydantic_core import from_json
 
 from rabbitmq_workers import payloads
@@ -32,12 +32,14 @@ from rabbitmq_workers.handlers import (
     UndefinedNameError,
     describe_parameter,
     describe_unnamed,
+    explain_unresolved,
     resolve_annotation,
 )
 from rabbitmq_workers.message import Message, Properties
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.type_hints import type_name
 
 SIMPLE_TYPES = (bool, int, float, str)
 """A task's parameter needs no annotation if its default has one of these types."""
@@ -94,7 +96,7 @@ class TaskSpec(HandlerSpec):
                 " @app.task above the other decorators."
             )
 
-    @property
+    @cached_property
     def _takes_message(self) -> bool:
         parameters = loader.parameters(self.function)
         if not parameters or parameters[0].annotation is Parameter.empty:
@@ -248,7 +250,7 @@ def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
         raise refuse(f"needs a type annotation, such as {parameter.name}: int.")
 
     annotation = resolve_annotation(function, parameter)
-    found = f"has the annotation {payloads.type_name(annotation)}"
+    found = f"has the annotation {type_name(annotation)}"
     if annotation is Message:
         raise refuse(f"{found}, so it must come first. Move it before the other parameters.")
     if _has_table_model(annotation):
@@ -256,18 +258,13 @@ def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
 
     try:
         payloads.JsonDecoder(annotation)
-    except PydanticUndefinedAnnotation as error:
-        problem = (
-            f"{found}, which uses the undefined name {error.name!r}. Import that name in the module"
-            " of the class that uses it."
-        )
-        raise refuse(problem, UndefinedNameError) from None
-    except (PydanticUserError, TypeError, ValueError) as error:
-        cure = payloads.find_cure(error) or (
-            "Use a type that pydantic supports, such as int, str or a dataclass. For a database"
-            " row, take its id."
-        )
-        raise refuse(f"{found}, which can't be read from JSON. {cure}") from None
+    except PydanticUserError, TypeError, ValueError:
+        raise refuse(
+            f"{found}, which can't be read from JSON. Use a type that pydantic supports, such as"
+            " int, str or a dataclass. For a database row, take its id."
+        ) from None
+    except Exception as error:  # A field's annotation may run a lazy import.
+        raise refuse(f"{found}, {explain_unresolved(error)}", UndefinedNameError) from None
     return annotation
 
 

@@ -147,11 +147,10 @@ def feed(start: Decimal = 0) -> Iterator[str]:
 """
 
 
+@pytest.mark.parametrize("header", ["", "from __future__ import annotations"])
 def test_only_the_payloads_annotation_must_exist_at_run_time(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    header: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Python 3.14 defers annotations natively, so test that instead of the __future__ import."""
-    header = "" if sys.version_info >= (3, 14) else "from __future__ import annotations"
     shop = ModuleType("shop")
     monkeypatch.setitem(sys.modules, "shop", shop)
     exec(compile(header + FOR_CHECKERS, "shop.py", "exec", dont_inherit=True), vars(shop))  # noqa: S102

@@ -9,11 +9,11 @@ import pkgutil
 import platform
 import sys
 import traceback
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from types import FrameType, ModuleType, SimpleNamespace, TracebackType
-from typing import Any, get_type_hints
+from types import FrameType, ModuleType, TracebackType
+from typing import Any
 
 from rabbitmq_workers.errors import ConfigError
 
@@ -91,18 +91,17 @@ def unwrap_callable(function: Callable[..., Any]) -> Any:
     return function if is_plain else type(function).__call__
 
 
-def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[str, Any]) -> Any:
-    """Evaluate one of a function's annotations, in its module or else with `fallbacks`.
-
-    The other annotations aren't evaluated, since they may use names that only type checkers import.
-    Raises whatever the evaluation raises.
-    """
+def find_definition(function: Callable[..., Any]) -> Any:
+    """Return the function that has a callable's annotations, inside any partials and wrappers."""
     while isinstance(function, partial):
         function = function.func
-    names = {**fallbacks, **getattr(inspect.unwrap(unwrap_callable(function)), "__globals__", {})}
+    return inspect.unwrap(unwrap_callable(function))
 
-    holder = SimpleNamespace(__annotations__={"parameter": annotation})
-    return get_type_hints(holder, names, include_extras=True)["parameter"]
+
+def quote_annotation(function: Callable[..., Any], parameter: str) -> str:
+    """Return a parameter's annotation as the source code has it."""
+    signature = inspect.signature(function, annotation_format=annotationlib.Format.STRING)
+    return str(signature.parameters[parameter].annotation)
 
 
 def name(function: Callable[..., Any]) -> str:

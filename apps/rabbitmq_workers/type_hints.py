@@ -1,0 +1,213 @@
+"""Resolves annotations, so that an alias or a generic class behaves like what it stands for."""
+
+import sys
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from functools import lru_cache
+from types import SimpleNamespace
+from typing import (
+    Annotated,
+    Any,
+    Final,
+    Literal,
+    NamedTuple,
+    NewType,
+    NotRequired,
+    ReadOnly,
+    Required,
+    TypeAliasType,
+    TypeVar,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
+
+from pydantic import Discriminator
+
+QUALIFIERS = (Final, NotRequired, ReadOnly, Required)
+"""They say how a field may be used, and nothing about its values."""
+EXTRA_ITEMS = object()
+"""The key in `find_fields` for the keys that a TypedDict doesn't list."""
+
+type Bindings = Mapping[TypeVar, Any]
+"""The argument for each type parameter."""
+
+
+class Member(NamedTuple):
+    """One of the types that an annotation allows."""
+
+    hint: Any
+    """The bare type, such as `Order` or `list[Order]`."""
+    validated_as: Any
+    """The type with its metadata. The members under one discriminator share their whole union."""
+
+
+def evaluate(annotation: Any, names: Mapping[str, Any], owner: object) -> Any:
+    """Evaluate the strings and forward references in an annotation of a function or an alias.
+
+    Raises whatever the evaluation raises, such as NameError, or ImportError for a lazy import.
+    """
+    parameters = {each.__name__: each for each in getattr(owner, "__type_params__", ())}
+    holder = SimpleNamespace(__annotations__={"hint": annotation})
+    return get_type_hints(holder, {**names, **parameters}, include_extras=True)["hint"]
+
+
+def expand(hint: Any, bindings: Bindings | None = None, inside: tuple[Any, ...] = ()) -> Any:
+    """Replace aliases and bound type parameters at every depth, and drop the QUALIFIERS.
+
+    `inside` has the aliases that are being expanded. Where one refers to itself, it stays.
+    Raises like `evaluate`.
+    """
+    bindings = bindings or {}
+    if isinstance(hint, TypeVar):
+        return bindings.get(hint, hint)
+    if isinstance(hint, type):
+        return _bind_model(hint, bindings) if bindings and is_model(hint) else hint
+
+    origin, written = get_origin(hint), get_args(hint)
+    if origin is Literal:
+        return hint
+    if origin in QUALIFIERS:
+        return expand(written[0], bindings, inside)
+    if origin is Annotated:
+        inner = expand(written[0], bindings, inside)
+        return hint if inner is written[0] else Annotated[inner, *written[1:]]
+
+    arguments = tuple(expand(each, bindings, inside) for each in written)
+    alias = origin or hint
+    if _is_alias(alias) and alias not in inside:
+        module = sys.modules.get(alias.__module__)
+        value = evaluate(alias.__value__, vars(module) if module else {}, alias)
+        return expand(value, _bind(alias, alias.__type_params__, arguments), (*inside, alias))
+
+    if all(new is old for new, old in zip(arguments, written, strict=True)):
+        return hint
+    return origin[arguments if len(arguments) > 1 else arguments[0]]
+
+
+def find_members(hint: Any, metadata: tuple[Any, ...] = ()) -> Iterator[Member]:
+    """Yield the members of a union. Any other type is its own only member."""
+    if isinstance(hint, type):
+        yield Member(hint, _annotate(hint, metadata))
+        return
+
+    origin = get_origin(hint)
+    if origin is Union:
+        for argument in get_args(hint):
+            yield from find_members(argument, metadata)
+    elif origin is Annotated:
+        inner, *own = get_args(hint)
+        if any(map(_is_discriminator, own)):
+            whole = _annotate(hint, metadata)
+            yield from (Member(member.hint, whole) for member in find_members(inner))
+        else:
+            yield from find_members(inner, (*own, *metadata))
+    elif isinstance(hint, NewType):
+        yield from find_members(hint.__supertype__, metadata)
+    elif isinstance(hint, TypeVar):
+        yield from find_members(expand(read_unbound(hint)), metadata)
+    elif _is_alias(origin or hint):
+        yield from find_members(expand(hint), metadata)
+    else:
+        yield Member(hint, _annotate(hint, metadata))
+
+
+def find_fields(hint: Any) -> dict[Any, Any]:
+    """Return the type of each field of a model, a dataclass, a TypedDict or a NamedTuple."""
+    record = get_origin(hint) or hint
+    fields = _read_fields(record)
+    if record is hint:
+        return fields
+
+    bindings = _bind(record, getattr(record, "__parameters__", ()), get_args(hint))
+    return {name: expand(field, bindings) for name, field in fields.items()}
+
+
+def read_unbound(parameter: TypeVar) -> Any:
+    """Return the type that pydantic validates for a type parameter that has no argument."""
+    if parameter.has_default():
+        return parameter.__default__
+    if parameter.__constraints__:
+        return Union[parameter.__constraints__]  # noqa: UP007 (the members are a tuple)
+    return parameter.__bound__ or Any
+
+
+def is_model(hint: Any) -> bool:
+    """Return True for a pydantic model."""
+    return isinstance(hint, type) and hasattr(hint, "__pydantic_generic_metadata__")
+
+
+def split_generic(hint: Any) -> tuple[Any, tuple[Any, ...]]:
+    """Return `(Box, (Order,))` for `Box[Order]`, even for a model, where that is a new class."""
+    if is_model(hint):
+        generic = hint.__pydantic_generic_metadata__
+        return generic["origin"] or hint, generic["args"]
+    return get_origin(hint) or hint, get_args(hint)
+
+
+def type_name(hint: Any) -> str:
+    """Format an annotation without its modules, such as `list[Placed | Cancelled]`."""
+    origin, arguments = get_origin(hint), get_args(hint)
+    if origin is Annotated:
+        return type_name(arguments[0])
+    if origin is Union:
+        return " | ".join(map(type_name, arguments))
+    if origin is not None and arguments:
+        return f"{type_name(origin)}[{', '.join(map(type_name, arguments))}]"
+    if isinstance(hint, str):  # a value of a Literal
+        return repr(hint)
+    if hint is Ellipsis:
+        return "..."
+    return str(getattr(hint, "__name__", hint)).replace("NoneType", "None")
+
+
+def _is_alias(hint: Any) -> bool:
+    """Return True for a `type` statement. One with `*Ts` or `**P` is left to pydantic."""
+    if not isinstance(hint, TypeAliasType):
+        return False
+    return all(isinstance(parameter, TypeVar) for parameter in hint.__type_params__)
+
+
+def _bind(generic: Any, parameters: tuple[Any, ...], arguments: tuple[Any, ...]) -> Bindings:
+    """Give each type parameter its argument, or else its default, which may name earlier ones."""
+    if len(arguments) > len(parameters) and isinstance(generic, TypeAliasType):
+        raise TypeError(f"{generic.__name__} has too many type arguments")
+
+    bindings = dict(zip(parameters, arguments, strict=False))
+    for parameter in parameters[len(arguments) :]:
+        if parameter.has_default():
+            bindings[parameter] = expand(parameter.__default__, bindings)
+    return bindings
+
+
+def _bind_model(model: Any, bindings: Bindings) -> Any:
+    """Fill in a model's type parameters. Its aliases stay, since its message type names them."""
+    parameters = model.__pydantic_generic_metadata__["parameters"]
+    if not any(parameter in bindings for parameter in parameters):
+        return model
+    return model[tuple(bindings.get(parameter, parameter) for parameter in parameters)]
+
+
+@lru_cache(maxsize=1024)
+def _read_fields(record: Any) -> dict[Any, Any]:
+    with suppress(
+        NameError, ImportError
+    ):  # Pydantic also finds names that are local to a function.
+        fields: dict[Any, Any] = (
+            {name: field.rebuild_annotation() for name, field in record.model_fields.items()}
+            if is_model(record)
+            else get_type_hints(record, include_extras=True)
+        )
+        if hasattr(record, "__extra_items__"):
+            fields[EXTRA_ITEMS] = record.__extra_items__
+        return {name: expand(field) for name, field in fields.items()}
+    return {}
+
+
+def _annotate(hint: Any, metadata: tuple[Any, ...]) -> Any:
+    return Annotated[hint, *metadata] if metadata else hint
+
+
+def _is_discriminator(metadata: object) -> bool:
+    return isinstance(metadata, Discriminator) or bool(getattr(metadata, "discriminator", None))
