@@ -300,7 +300,7 @@ def test_queue_that_may_be_electing_its_leader_is_no_error(
     """A real election is too short to catch, so this replays the states of the replicas."""
     monkeypatch.setattr("admin.commands.queues.sleep", lambda _: None)
     api = Mock(Management)
-    api.get.side_effect = [[{"vhost": "/", "name": "a", "type": "quorum", "arguments": {}}], []]
+    api.get.side_effect = [[{"vhost": "/", "name": "a", "type": "quorum", "arguments": {}}], [], []]
     api.find.side_effect = [
         [{"Raft State": state, "Term": term} for state, term in rows] for rows in readings
     ]

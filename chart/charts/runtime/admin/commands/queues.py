@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from time import monotonic, sleep
 
 from admin.brokers.replicas import DEFAULT_REPLICAS, quorum_path
+from admin.commands.routes import Name, Routes
 from admin.common.dead_letters import count_stuck, describe_route, effective_settings
 from admin.common.definitions import Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
@@ -22,15 +23,11 @@ COLUMNS = (
     "messages,messages_ready,messages_unacknowledged,messages_delayed,messages_dlx,"
     "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 )
-BINDING_COLUMNS = "vhost,source,destination,destination_type"
 HEALTHY_STATES = ("running", "idle", "flow")
 FIRST_ELECTION_SECONDS = 10.0
 """How long a new quorum queue may take to elect its first leader."""
 CELERY_DELAY_PREFIX = "celery_delayed_"
 """Celery's countdowns wait in a chain of these queues, which dead-letter into each other."""
-
-Name = tuple[str, str]
-"""A virtual host, and the name of a queue or exchange in it."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +51,8 @@ class Queue:
     replicas_online: int
     dead_letter_queues: tuple[str, ...] = ()
     """The queues that hold the `dead` messages."""
+    dead_letter_targets: tuple[str, ...] = ()
+    """The queues that it dead-letters to, including the empty ones."""
     delays_for: str = ""
     """For a delay queue, the queue that it serves, whose `delayed` includes these messages."""
     expires: bool = False
@@ -70,25 +69,29 @@ class Queue:
     """Dead letters that are still inside it, because `route` hasn't taken them."""
     route: str = ""
 
+    @property
+    def key(self) -> Key:
+        """Its identity."""
+        return Key("queue", self.vhost, self.name)
+
 
 def read_queues(api: Management, release: Release) -> list[Queue]:
     """Fetch every queue of the broker or of the release's virtual host, owned or not."""
     found = api.get(f"{list_path('queues', release)}?columns={COLUMNS}")
     rows = {(row["vhost"], row["name"]): row for row in found}
+    routes = Routes(api, release)
 
-    bound: dict[Name, set[str]] = defaultdict(set)
     sources: dict[Name, set[str]] = defaultdict(set)
-    for binding in api.get(f"{list_path('bindings', release)}?columns={BINDING_COLUMNS}"):
-        vhost, source, queue = binding["vhost"], binding["source"], binding["destination"]
-        if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
-            bound[vhost, source].add(queue)
-            sources[vhost, queue].add(source)
+    for (vhost, source), bindings in routes.bindings.items():
+        for binding in bindings:
+            if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
+                sources[vhost, binding["destination"]].add(source)
 
     for row in found:
-        for dead in _dead_letter_queues(row, bound):
+        for dead in _dead_letter_queues(row, routes):
             sources.pop((row["vhost"], dead), None)
 
-    return [_parse_queue(rows[name], rows, bound, sources[name]) for name in sorted(rows)]
+    return [_parse_queue(rows[name], rows, routes, sources[name]) for name in sorted(rows)]
 
 
 def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
@@ -110,7 +113,7 @@ def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Fi
         if queue.consumers or not queue.ready or not needs_consumer:
             continue
 
-        subject = str(Key("queue", queue.vhost, queue.name))
+        subject = str(queue.key)
         is_reported = [queue.vhost, queue.name] in release.consumed_queues
         if [queue.vhost, queue.name] in release.unconsumed_queues:
             message = f"it has a producer but no consumer, and its backlog is {queue.ready}"
@@ -143,7 +146,7 @@ def leaderless_findings(
         sleep(1)
 
     for queue in suspects:
-        key = Key("queue", queue.vhost, queue.name)
+        key = queue.key
         step = (
             "If it has ever worked, read the brokers' logs. Otherwise its declaration was cut off. "
             f"Then delete it, to have it declared again: {delete_command([key], release)}"
@@ -153,14 +156,11 @@ def leaderless_findings(
 
 def _awaits_first_leader(api: Management, queue: Queue) -> bool:
     """Return whether no running replica has seen an election. Raft counts them as terms."""
-    key = Key("queue", queue.vhost, queue.name)
-    rows = api.find(f"{quorum_path(key)}/status")
+    rows = api.find(f"{quorum_path(queue.key)}/status")
     return bool(rows) and all(row["Raft State"] == "noproc" or row["Term"] == 0 for row in rows)
 
 
-def _parse_queue(
-    row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]], sources: set[str]
-) -> Queue:
+def _parse_queue(row: Body, rows: Mapping[Name, Body], routes: Routes, sources: set[str]) -> Queue:
     vhost, name = row["vhost"], row["name"]
     delay_queues = [rows.get((vhost, delay), {}) for delay in delay_queue_names(name)]
     waiting = sum(delay_queue.get("messages", 0) for delay_queue in delay_queues)
@@ -168,7 +168,7 @@ def _parse_queue(
 
     dead_letters = {
         dead: rows.get((vhost, dead), {}).get("messages", 0)
-        for dead in sorted(_dead_letter_queues(row, bound))
+        for dead in sorted(_dead_letter_queues(row, routes))
     }
     policy = row.get("effective_policy_definition") or {}
     rates = row.get("message_stats") or {}
@@ -189,6 +189,7 @@ def _parse_queue(
         replicas=replicas,
         replicas_online=len(row["online"]) if "online" in row else replicas,
         dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
+        dead_letter_targets=tuple(dead_letters),
         delays_for=target if (vhost, target) in rows else "",
         expires="expires" in policy,
         max_length=policy.get("max-length"),
@@ -201,7 +202,7 @@ def _parse_queue(
     )
 
 
-def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
+def _dead_letter_queues(row: Body, routes: Routes) -> set[str]:
     settings = effective_settings(row)
     # By convention, NAME.retry holds messages for a while and then returns them to NAME.
     is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
@@ -209,15 +210,15 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     if "dead-letter-exchange" not in settings or is_delay_queue or is_retry_queue:
         return set()
 
-    exchange = settings["dead-letter-exchange"]
+    exchange, key = settings["dead-letter-exchange"], settings.get("dead-letter-routing-key")
     if exchange:
-        return bound.get((row["vhost"], exchange), set())
-    return {settings.get("dead-letter-routing-key", "")}
+        return routes.find_queues(row["vhost"], exchange, key)
+    return {key} if key else set()
 
 
 def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     """Yield what is wrong with one queue."""
-    subject = str(Key("queue", queue.vhost, queue.name))
+    subject = str(queue.key)
     start_brokers = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
     if release.is_external:
         start_brokers = "Tell the broker's owner."
@@ -296,7 +297,7 @@ def _classic_findings(queue: Queue, subject: str, release: Release) -> Iterator[
 
 def _dead_letter_finding(queue: Queue, subject: str, has_workers_pod: bool) -> Finding:
     message = f"dead letters: {queue.dead}"
-    commands = "; ".join(_list_command(queue.name, target) for target in queue.dead_letter_queues)
+    commands = "; ".join(list_command(queue.name, target) for target in queue.dead_letter_queues)
 
     # A worker's user may not read the other queues that are bound to a dead-letter exchange.
     if has_workers_pod and queue.dead_letter_queues == (f"{queue.name}.dead",):
@@ -307,7 +308,8 @@ def _dead_letter_finding(queue: Queue, subject: str, has_workers_pod: bool) -> F
     return Finding("warning", "dead-letters", subject, message, step, DEAD_LETTERS)
 
 
-def _list_command(queue: str, dead_letter_queue: str) -> str:
+def list_command(queue: str, dead_letter_queue: str) -> str:
+    """Format the command that lists a queue's dead letters."""
     if dead_letter_queue == f"{queue}.dead":
         return f"workers dead list {shlex.quote(queue)}"
     return f"workers dead list {shlex.quote(dead_letter_queue)} --exact"
