@@ -6,7 +6,7 @@ from types import ModuleType
 
 import pytest
 
-from rabbitmq_workers import ConfigError, Publishing
+from rabbitmq_workers import ConfigError, Publishing, publish
 from rabbitmq_workers.errors import UnknownTypeError
 from rabbitmq_workers.testing import MemoryBroker
 
@@ -220,6 +220,17 @@ def test_generic_model_arrives_with_or_without_its_arguments(load, annotation, s
 
     assert not deliver(shop, evaluate(shop, sent)(data=shop.Order(1)))
     assert [(name, body.data) for name, body in shop.got] == [("handle", shop.Order(1))]
+
+
+def test_published_finds_a_generic_model_without_its_arguments(load):
+    shop = load("")
+
+    with MemoryBroker() as broker:
+        publish(shop.Envelope(data=shop.Order(1)), "q")
+        publish(shop.Envelope[shop.Refund](data=shop.Refund(2)), "q")
+
+    [envelope] = broker.published("q", model=shop.Envelope[shop.Order])
+    assert envelope.data == shop.Order(1)
 
 
 def test_generic_model_without_arguments_takes_any(load):

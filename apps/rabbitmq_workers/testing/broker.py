@@ -403,7 +403,14 @@ class MemoryBroker:
             return messages
 
         if types := payloads.find_types(model):
-            messages = [each for each in messages if not each.type or each.type in types]
+            synonyms = payloads.find_synonyms(model).values()
+            messages = [
+                each
+                for each in messages
+                if not each.type
+                or each.type in types
+                or any(pattern.fullmatch(each.type) for pattern in synonyms)
+            ]
         return [decode(message) for message in messages]
 
     def consumed(self, queue: str) -> Consumed:
