@@ -189,10 +189,9 @@ def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Pa
     "pins",
     [
         "opentelemetry-api==1.45.0",
-        "opentelemetry-api==1.40.0 prometheus-client==0.20.0 pydantic==2.12.0 pyyaml==6.0.3 "
-        "typing-extensions==4.14.1",
+        "opentelemetry-api==1.40.0 prometheus-client==0.20.0 pydantic==2.14.0 pyyaml==6.0.4",
     ],
-    ids=["a month ago", "a year ago"],
+    ids=["a month ago", "the oldest for Python 3.15"],
 )
 def test_application_that_locked_older_versions_gets_them(
     index: Index, tmp_path: Path, pins: str
