@@ -16,7 +16,7 @@ from scripts.api_links import link_names
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs/reference/api.md"
 TEMPLATES = Path(__file__).with_name("api_templates")
-"""The page's outline, and our replacements for some of griffe2md's templates."""
+"""The page's outline, and the templates that replace or add to griffe2md's."""
 
 CONFIG: Any = {
     "heading_level": 3,
@@ -68,8 +68,8 @@ def _document(
 ) -> str:
     """Return the Markdown for one of the package's objects. `config` has griffe2md's options."""
     member = package[name]
-    template = environment.get_template(f"{member.kind.value}.md.jinja")
-    return template.render(griffe2md.prepare_context(member, CONFIG | config))
+    template = environment.get_template(f"{member.kind.name.lower()}.md.jinja")
+    return template.render(griffe2md.prepare_context(member, CONFIG | config), member=member)
 
 
 class PlainAttributes(griffe.Extension):
@@ -91,6 +91,11 @@ class PlainAttributes(griffe.Extension):
         is_internal = re.search(r"\b_[A-Z]|^field\(", str(attr.value))
         if attr.labels == {"instance-attribute"} or is_internal:
             attr.value = None
+
+    def on_type_alias_instance(self, *, type_alias: griffe.TypeAlias, **_others: Any) -> None:
+        """Hide a value that names our internals."""
+        if re.search(r"\b_[A-Z]", str(type_alias.value)):
+            type_alias.value = None
 
 
 class ExamplesInGuides(griffe.Extension):
