@@ -6,6 +6,7 @@ import re
 import pytest
 
 from chartproof import Chart, Release, RenderOptions, load_values
+from devcluster import CHART
 from tests.chart.support.rendering import Render
 
 IMAGE = "workerDefaults.image.registry=registry.example.com"
@@ -440,3 +441,39 @@ def test_classic_queue_is_told_to_use_quorum_unless_it_needs_more_priorities(
 ) -> None:
     classic = f"queues.test.type=classic,queues.test.arguments.x-max-priority={highest}"
     assert len(warnings(render_with(*SAFE, classic))) == count
+
+
+PER_QUEUE = "consumer.enabled=false,workers.on-orders.role=consumer"
+
+
+@pytest.mark.parametrize("setting", ["env.DATABASE_URL=db", "retries=0", "replicas=5"])
+def test_setting_of_a_consumer_that_others_replace_gets_a_warning(
+    render_with: Render, setting: str
+) -> None:
+    [warning] = warnings(render_with(*SAFE, PER_QUEUE, f"consumer.{setting}"))
+
+    key = re.split("[.=]", setting)[0]
+    assert f"workers.on-orders doesn't inherit consumer.{key}. " in warning
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        PER_QUEUE,
+        f"{PER_QUEUE},consumer.handler=shop:app,workers.on-orders.handler=shop:app",
+        "consumer.enabled=false,consumer.env.DATABASE_URL=db",
+        "workers.on-orders.role=consumer,consumer.env.DATABASE_URL=db",
+    ],
+)
+def test_consumer_that_is_paused_or_on_or_has_nothing_to_pass_on_gets_no_warning(
+    render_with: Render, sets: str
+) -> None:
+    assert warnings(render_with(*SAFE, sets)) == []
+
+
+def test_replicas_of_the_ha_profile_get_no_warning_for_a_consumer_that_is_off(
+    render: Render,
+) -> None:
+    values = load_values([CHART / "profiles/ha.yaml"], sets=[IMAGE, PER_QUEUE])
+
+    assert warnings(render(values)) == []
