@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from devcluster.release.watch import COMPONENT, Watch, name
+from tests.cluster.support.batches import start_run
 from tests.cluster.support.nodes import private_cluster
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import create_target, delete_namespace
@@ -80,9 +81,10 @@ def measure_idle(client: ReleaseClient, queues: int, **consumer: object) -> dict
 
 def measure_backlog(client: ReleaseClient) -> dict[str, int]:
     """Fill one queue that has no consumer, and return the broker's memory during and after that."""
-    producer = {"kind": "Job", "source": "shop:backlog", "queue": "orders", "rate": 0}
+    producer = {"kind": "CronJob", "source": "shop:backlog", "queue": "orders", "rate": 0}
     client.deploy({**WITH_CODE, "producer": producer, "consumer": OFF})
-    job = client.resource("job", "producer")
+    start_run(client, "backlog", "producer")
+    job = "job/backlog"
 
     peak = 0
     while not (status := client.kubectl("get", job, "--output=jsonpath={.status.conditions}")):

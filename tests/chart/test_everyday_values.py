@@ -19,7 +19,7 @@ from tests.support.reconciler_pod import pod_spec
 
 EXTRA_WORKERS: dict[str, dict[str, Any]] = {
     "mails": {"role": "consumer", "queues": ["mails"]},
-    "backfill": {"role": "producer", "kind": "Job", "source": "orders:read"},
+    "backfill": {"role": "producer", "kind": "CronJob", "source": "a:b", "schedule": "@daily"},
     "legacy": {
         "role": "consumer",
         "queues": ["legacy"],
@@ -61,10 +61,11 @@ def cron_job_container(release: Release) -> Any:
 
 def pod_counts(release: Release) -> dict[str, int | None]:
     """Return how many pods each of COMPONENTS asks for."""
-    (job,) = (each.body["spec"] for each in release.of_kind("Job") if not each.is_hook)
+    cron_job = release.get("CronJob", "backfill").body["spec"]
+    job = cron_job["jobTemplate"]["spec"]
     assert job["completions"] == job["parallelism"]
 
-    counts = {"backfill": job["parallelism"]}
+    counts = {"backfill": 0 if cron_job["suspend"] else job["parallelism"]}
     for each in release.of_kind("Deployment", "StatefulSet"):
         counts[each.short_name] = each.body["spec"].get("replicas")
     return {name: counts[name] for name in COMPONENTS}
@@ -84,7 +85,7 @@ def image(container: dict[str, Any]) -> tuple[str, str]:
 def test_each_component_runs_its_own_number_of_replicas(render: Render) -> None:
     own = {"producer": 2, "consumer": 120, "mails": 1, "backfill": 4, "legacy": 6, "broker": 7}
     release = render(each_with("replicas", {**own, "workerDefaults": 9}))
-    assert pod_counts(release) == own | {"backfill": 1}  # A Job goes by its `completions`.
+    assert pod_counts(release) == own | {"backfill": 1}  # A run goes by its `completions`.
 
 
 @pytest.mark.parametrize(("shared", "own", "expected"), [(4, 0, 0), (4, None, 4), (0, None, 0)])

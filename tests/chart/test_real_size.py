@@ -83,17 +83,16 @@ def test_scaled_objects_of_a_long_release_leave_room_for_kedas_prefix(release: R
         assert scaled.body["spec"]["scaleTargetRef"]["name"] == release.get("Deployment", team).name
 
 
-def test_jobs_of_two_long_releases_fit_their_label_and_differ(render: Render) -> None:
-    job = {"role": "producer", "kind": "Job", "source": "shop:rows"}
+def test_cron_jobs_of_two_long_releases_fit_their_limit_and_differ(render: Render) -> None:
+    job = {"role": "producer", "kind": "CronJob", "source": "shop:rows"}
     names = {
         each.name
         for name in ("order-platform-production-eu", "order-platform-production-us")
         for each in render(
             {"workers": {"invoice-backfill": job}}, options=RenderOptions(release=name)
-        ).of_kind("Job")
-        if not each.is_hook
+        ).of_kind("CronJob")
     }
-    assert [len(name) <= 63 and "invoice-backfill" in name for name in names] == [True, True]
+    assert [len(name) <= 52 and "invoice-backfill" in name for name in names] == [True, True]
 
 
 def test_workers_per_queue_keep_their_queues_names_as_far_as_a_label_allows(render: Render) -> None:

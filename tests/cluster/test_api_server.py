@@ -178,16 +178,16 @@ def test_mistake_that_only_the_server_refuses_leaves_the_brokers_alone(
     client.helm("upgrade", CHART, *WITHOUT_PODS)
 
 
-def test_producer_job_with_a_long_name_is_accepted(cluster: Cluster) -> None:
+def test_cron_job_of_a_worker_with_a_long_name_is_accepted(cluster: Cluster) -> None:
     client = ReleaseClient(create_target(cluster, "long-job"))
     name = "j" * 40
-    sets = [f"--set=workers.{name}.{each}" for each in ("role=producer", "kind=Job", "source=a:b")]
+    own = ("role=producer", "kind=CronJob", "source=a:b")
 
-    client.helm("install", CHART, *WITHOUT_PODS, *sets)
-    job = client.resource("job", name)
+    client.helm("install", CHART, *WITHOUT_PODS, *(f"--set=workers.{name}.{each}" for each in own))
+    cron_job = client.resource("cronjob", name)
     delete_namespace(client.target)
 
-    assert name in job
+    assert name in cron_job
 
 
 @pytest.mark.parametrize("profile", ["", "external-broker"])

@@ -147,26 +147,30 @@ def test_upgrade_that_the_broker_refuses_is_rolled_back(without_workers: Upgrade
     assert client.in_reconciler("-m", "admin", "doctor")[0] == 0
 
 
-def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_finish_a_batch(
+def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_batch(
     without_workers: UpgradeClient, tmp_path: Path
 ) -> None:
     client = UpgradeClient(without_workers.target, HELM3)
-    (tmp_path / "batch.yaml").write_text(yaml.safe_dump(batches.GATED_JOB))
-    output = client.upgrade(
-        "users.app.password=two,queues.audit=null", "-f", tmp_path / "batch.yaml"
-    )
+    batch = tmp_path / "batch.yaml"
+    batch.write_text(yaml.safe_dump(batches.GATED_BATCH))
+    client.upgrade("users.app.password=one", "-f", batch)
+    batches.start_run(client, "import-1")
+
+    client.delete_pods(batches.wait_for_line(client, "at the gate"))
+    changes = "users.app.password=two,queues.audit=null,workers.batch.logLevel=debug"
+    output = client.upgrade(changes, "-f", batch)
     assert "policy chart:audit: deleted at" in output
     assert client.broker()["users"]["app"] == ["two"]
 
-    client.delete_pods(batches.wait_for_line(client, "at the gate"))
     replacement = batches.wait_for_line(client, "at the gate")
     client.kubectl("exec", replacement, "--container=batch", "--", "touch", batches.GATE)
-    batches.wait_for_job(client, "Complete")
-    assert batches.take_ids(client) == {"first": 2, "last": 1}
+    batches.wait_for_run(client, "import-1", "Complete")
 
     client.helm("rollback", "--wait", "--timeout=10m")
     broker = client.broker()
     assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
+    assert batches.runs(client) == ["import-1"]
+    assert batches.take_ids(client) == {"first": 2, "last": 1}
 
 
 def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(

@@ -84,7 +84,7 @@ def ledger(monkeypatch: pytest.MonkeyPatch) -> Ledger:
         ({"producer": {"enabled": False}}, "has no producer"),
         ({"producer": {"replicas": 0}}, "has no producer"),
         ({"consumer": {"enabled": False}}, "has no consumer"),
-        ({"producer": {"kind": "Job", "source": "orders:read"}}, "Job published nothing new"),
+        ({"producer": {"kind": "CronJob", "source": "orders:read"}}, "Job published nothing new"),
     ],
 )
 def test_release_without_traffic_passes_and_says_that_nothing_was_checked(

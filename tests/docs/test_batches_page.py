@@ -1,5 +1,6 @@
-"""The guide "Run a batch" works as written. tests/cluster runs its Job."""
+"""The guide "Run a batch" works as written. tests/cluster runs it on Kubernetes."""
 
+import re
 import sqlite3
 import subprocess
 import sys
@@ -10,6 +11,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from chartproof import RenderOptions
+from chartproof.chart.values import merge
 from tests.chart.support.rendering import Render
 from tests.rabbitmq_workers.conftest import harness as harness
 from tests.support.guide import check_page, read_files, read_page, section
@@ -68,10 +71,16 @@ def test_test_of_the_source_passes() -> None:
     assert "1 passed" in result.stdout, result.stdout
 
 
-def test_values_make_a_job(render: Render) -> None:
-    release = render(yaml.safe_load(FILES["batch.yaml"]))
+def test_values_make_the_cron_job_that_the_commands_name(render: Render) -> None:
+    batch, nightly = (yaml.safe_load(FILES[name]) for name in ("batch.yaml", "nightly.yaml"))
 
-    assert [job for job in release.of_kind("Job") if "-producer-" in job.name]
+    by_hand, scheduled = (
+        render(values, RenderOptions(release="demo")).get("CronJob", "producer")
+        for values in (batch, merge(batch, nightly))
+    )
+
+    assert set(re.findall(r"cronjob/(\S+)", PAGE)) == {by_hand.name}
+    assert [each.body["spec"]["suspend"] for each in (by_hand, scheduled)] == [True, False]
 
 
 @pytest.mark.needs("broker")

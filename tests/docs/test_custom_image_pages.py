@@ -98,11 +98,13 @@ def test_scheduled_image_gets_the_workers_url_and_meets_the_restricted_standard(
     chart: Chart,
 ) -> None:
     release = render_recipes(chart, yaml.safe_load(FILES["nightly.yaml"]))
-    spec = release.get("CronJob", "export").body["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+    job = release.get("CronJob", "export").body["spec"]["jobTemplate"]["spec"]
+    spec = job["template"]["spec"]
 
     found = read_variables(release, spec["containers"][0])
     producer = read_variables(release, pod(release, "producer")["containers"][0])
 
-    assert found["MQ_URL"].replace(".default.svc", "") == producer["MQ_URL"]
+    assert job["backoffLimit"] == 0
+    assert found["MQ_URL"] == producer["MQ_URL"]
     assert found["MQ_QUEUE"] == producer["MQ_QUEUE"]
     assert not list(violations(spec))

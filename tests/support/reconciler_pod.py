@@ -50,9 +50,10 @@ def pod_spec(release: Release, name: str = "reconciler") -> dict[str, Any]:
     (found,) = (
         manifest.body["spec"]
         for manifest in release.manifests
-        if manifest.kind in ("Deployment", "StatefulSet", "Job", "Pod")
+        if manifest.kind in ("Deployment", "StatefulSet", "CronJob", "Job", "Pod")
         and name in (manifest.short_name, manifest.short_name.rpartition("-")[0])
     )
+    found = found.get("jobTemplate", {"spec": found})["spec"]
     spec: dict[str, Any] = found.get("template", {"spec": found})["spec"]
     return spec
 

@@ -52,7 +52,7 @@ BACKUP = "broker.persistence.restoreFrom[0].kind=a,broker.persistence.restoreFro
         (["queues.test.overflow=reject-publish-dlx"], "oldest ones to the dead-letter queue"),
         (["producer.autoscaling.type=hpa,producer.autoscaling.minReplicas=0"], "Only a consumer"),
         (
-            ["producer.kind=Job,producer.source=a:b", "producer.autoscaling.type=hpa"],
+            ["producer.kind=CronJob,producer.source=a:b", "producer.autoscaling.type=hpa"],
             "Set producer.autoscaling.type to none",
         ),
     ],

@@ -23,7 +23,7 @@ EXTERNAL = "broker.enabled=false,externalBroker.existingSecret=login"
 EXTRA = "workers.extra.role=consumer"
 BROKER_ONLY = "producer.enabled=false,consumer.enabled=false"
 BINDING = "exchanges.shop.type=topic,queues.orders.bindings.shop={order.*}"
-ALL_KINDS = ("ConfigMap", "StatefulSet", "Deployment", "Job")
+ALL_KINDS = ("ConfigMap", "StatefulSet", "Deployment", "CronJob")
 
 
 def values(sets: str) -> dict[str, Any]:
@@ -49,7 +49,7 @@ def upgrade_of(
         ("producer.enabled=false,consumer.enabled=false", "", ["producer is", "consumer is off"]),
         (CUSTOM_IMAGE, "", ["consumer runs shop:v1"]),
         ("producer.source=shop:rows", "", ["producer runs shop:rows"]),
-        ("producer.source=shop:rows,producer.kind=Job", "", ["producer runs shop:rows"]),
+        ("producer.source=shop:rows,producer.kind=CronJob", "", ["producer runs shop:rows"]),
         (f"{EXTERNAL},{APP}", EXTERNAL, ["producer is off", "consumer runs shop:app"]),
         (f"{EXTERNAL},{APP},nameOverride=shop", "", ["producer is off", "consumer runs shop:app"]),
         (f"{EXTRA},workers.extra.handler=shop:app", EXTRA, ["workers.extra runs shop:app"]),
@@ -69,6 +69,20 @@ def test_upgrade_that_would_start_a_sample_is_refused_until_it_asks_for_the_samp
 
     advice = re.findall(r"on purpose, add `--set (\S+)`", "\n".join(errors))
     assert render(load_values(sets=[each for each in (after, *advice) if each]), options).manifests
+
+
+def test_job_of_an_earlier_chart_is_evidence_too(render: Render) -> None:
+    sets = "producer.source=shop:rows,producer.kind=CronJob"
+    template = render(values(sets)).get("CronJob", "producer").body["spec"]["jobTemplate"]
+    job = {"apiVersion": "batch/v1", "kind": "Job", **template}
+    job["metadata"] = template["metadata"] | {"name": "producer-ce6bef97"}
+    live = upgrade_of(render, sets, ("ConfigMap", "StatefulSet", "Deployment")).objects
+
+    (error,) = refusals(
+        render, {}, RenderOptions(is_upgrade=True, objects=(*live, json.dumps(job)))
+    )
+
+    assert error.startswith("producer runs shop:rows")
 
 
 @pytest.mark.parametrize("before", [BROKER_ONLY, APP])

@@ -37,7 +37,7 @@ VALUES: dict[str, dict[str, Any]] = {
         },
         "import": {
             "role": "producer",
-            "kind": "Job",
+            "kind": "CronJob",
             "source": "shop:rows",
             "image": {"repository": "mine", "tag": "1"},
         },
@@ -55,8 +55,7 @@ VALUES: dict[str, dict[str, Any]] = {
     },
 }
 MINUTES = 120
-IMPORT = "release-name-rabbitmq-workers-import-HASH"
-"""Stands for the name of the worker's Job, which ends with a hash of its pod."""
+IMPORT = "release-name-rabbitmq-workers-import"
 BROKERS = ("b-0", "b-1", "b-2")
 
 
@@ -95,10 +94,14 @@ def cron_job(**metrics: str) -> Series:
     return {series(f"kube_cronjob_{name}", **labels): values for name, values in metrics.items()}
 
 
-def failed_job(name: str, condition: str) -> Series:
-    """Return kube-state-metrics' series for a Job whose condition Failed has this status."""
-    labels = {"namespace": "default", "job_name": name}
+def failed_job(
+    owner: str, condition: str, name: str = "sale", namespace: str = "default"
+) -> Series:
+    """Return kube-state-metrics' series for a CronJob's Job, whose Failed has this status."""
+    labels = {"namespace": namespace, "job_name": name}
     return {
+        series("kube_job_owner", **labels, owner_kind="CronJob", owner_name=owner): constant(1)
+    } | {
         series("kube_job_failed", **labels, condition=each): constant(int(each == condition))
         for each in ("true", "false", "unknown")
     }
@@ -168,7 +171,8 @@ WELL: Series = {
     **worker("blocked", constant(0)),
     **worker("source_ended", constant(0)),
     **failed_job(IMPORT, "false"),
-    **failed_job(IMPORT.replace("HASH", "all-0123abcd"), "true"),  # of another release
+    **failed_job(f"{IMPORT}-all", "true", name="other-release"),
+    **failed_job(IMPORT, "true", namespace="other"),
     **worker("published_total", growing(600)),
     **worker("confirmed_total", growing(600)),
     **worker("returned_total", constant(3)),
@@ -408,7 +412,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         worker("source_ended", constant(1)),
         {"ProducerSourceEnded"},
     ),
-    "a Job has failed": (failed_job(IMPORT, "true"), {"ProducerJobFailed"}),
+    "a run that the user named has failed": (failed_job(IMPORT, "true"), {"ProducerJobFailed"}),
     "a CronJob can't create its Job": (
         cron_job(next_schedule_time=constant(5400)),
         {"PeriodicRunMissed"},
@@ -518,8 +522,6 @@ def query_alerts(
     (folder / "rules.yaml").write_text(yaml.safe_dump(groups))
     names = sorted({alert["alert"] for alert in metrics.alerts(release)})
     expected = [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in names]
-    for job in (job for job in release.of_kind("Job") if not job.is_hook):
-        given = {name.replace(IMPORT, job.name): values for name, values in given.items()}
     test = {
         "interval": "1m",
         "input_series": [{"series": name, "values": value} for name, value in given.items()],

@@ -20,6 +20,7 @@ KUBE_STATE_METRICS = {
     "kube_cronjob_status_last_schedule_time": {"cronjob"},
     "kube_cronjob_status_last_successful_time": {"cronjob"},
     "kube_job_failed": {"job_name", "condition"},
+    "kube_job_owner": {"job_name", "owner_kind", "owner_name"},
 }
 PROMETHEUS = {"ALERTS": {"alertname", "alertstate", "severity", "release"}}
 
@@ -27,7 +28,7 @@ PROMETHEUS = {"ALERTS": {"alertname", "alertstate", "severity", "release"}}
 @pytest.fixture(scope="module")
 def watched() -> Release:
     schedules = {"digest": {"schedule": "@daily", "queue": "test"}}
-    workers = {"import": {"role": "producer", "kind": "Job", "source": "shop:rows"}}
+    workers = {"import": {"role": "producer", "kind": "CronJob", "source": "shop:rows"}}
     values = {"monitoring": EVERYTHING, "schedules": schedules, "workers": workers}
     return render(Chart.load(CHART), values)
 

@@ -38,7 +38,7 @@ def checksums(release: Release) -> list[dict[str, str]]:
 
 
 def test_every_kind_of_worker_pod_installs_once_on_the_python_image(render: Render) -> None:
-    job = {"role": "producer", "kind": "Job", "source": "orders:read"}
+    job = {"role": "producer", "kind": "CronJob", "source": "orders:read"}
     release = render({"workers": {"once": job}})
     specs = [spec for _, spec in pod_specs(release) if "wait-for-broker" in init_names(spec)]
     assert len(specs) == 4  # The producer, the consumer, the Job and the pod of `helm test`.

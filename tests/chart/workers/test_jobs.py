@@ -1,35 +1,152 @@
-"""A producer whose source ends is a Job."""
+"""A producer whose source ends is a CronJob, and each of its Jobs is one run."""
 
-import json
+import re
+import subprocess
+import sys
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions, load_values
+from chartproof import Release, load_values
 from chartproof.chart.values import merge
 from devcluster import CHART
-from tests.chart.support.pods import pod_specs
+from tests.chart.support.pods import container, helm_test_pod, pod_specs, violations
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import pod_spec
 
-SOURCE = {"kind": "Job", "source": "orders:read"}
+SOURCE = {"kind": "CronJob", "source": "orders:read"}
 PROXY = {"name": "proxy", "image": "proxy:1"}
+WITH_CODE = {
+    "producer": SOURCE,
+    "workerDefaults": {"code": {"files": {"orders.py": "read = list"}}},
+}
+NAME = "release-name-rabbitmq-workers-producer"
+
+
+def cron_job(release: Release) -> Any:
+    """Return the spec of the producer's CronJob."""
+    return release.get("CronJob", "producer").body["spec"]
 
 
 def job(release: Release) -> Any:
-    """Return the Job that isn't a hook."""
-    (found,) = (each for each in release.of_kind("Job") if not each.is_hook)
-    return found
+    """Return the spec of the Job that each run gets."""
+    return cron_job(release)["jobTemplate"]["spec"]
 
 
-def test_job_producer_runs_to_completion_without_a_deployment(render: Render) -> None:
-    release = render({"producer": {**SOURCE, "completions": 2}})
-    spec = job(release).body["spec"]
+def test_release_starts_no_run_by_itself(render: Render) -> None:
+    release = render({"producer": SOURCE})
+
+    assert release.get("CronJob", "producer").name == NAME
+    assert cron_job(release)["suspend"] is True
+    assert all(each.is_hook for each in release.of_kind("Job"))
+    assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
+    assert (
+        f"kubectl create job --namespace default producer-1 --from=cronjob/{NAME}" in release.notes
+    )
+
+
+@pytest.mark.parametrize(("replicas", "is_suspended"), [(0, True), (1, False), (3, False)])
+def test_schedule_starts_runs_unless_the_worker_has_no_replicas(
+    render: Render, replicas: int, is_suspended: bool
+) -> None:
+    when = {"schedule": "*/5 3 * * *", "timeZone": "Europe/Berlin"}
+
+    spec = cron_job(render({"producer": {**SOURCE, **when, "replicas": replicas}}))
+
+    assert spec.pop("jobTemplate")["spec"]["completions"] == 1
+    assert spec == when | {
+        "suspend": is_suspended,
+        "concurrencyPolicy": "Forbid",
+        "startingDeadlineSeconds": 3600,
+    }
+
+
+def test_run_has_the_workers_labels_and_its_number_of_pods(render: Render) -> None:
+    release = render({"producer": {**SOURCE, "completions": 2, "labels": {"team": "shop"}}})
+
+    spec = job(release)
     assert (spec["completions"], spec["parallelism"]) == (2, 2)
     assert spec["template"]["spec"]["restartPolicy"] == "Never"
     assert "podFailurePolicy" not in spec  # With one, exit code 0 on SIGTERM completes the Job.
-    assert {each.short_name for each in release.of_kind("Deployment")} == {"consumer", "reconciler"}
+    labels = cron_job(release)["jobTemplate"]["metadata"]["labels"]
+    assert (labels["team"], labels["app.kubernetes.io/component"]) == ("shop", "producer")
+
+
+@pytest.mark.parametrize("section", ["producer", "workerDefaults"])
+def test_kind_job_is_refused_with_the_upgrade_step(render: Render, section: str) -> None:
+    values = {"producer": {"source": "orders:read", "backoffLimit": 1}}
+
+    [error] = refusals(render, merge(values, {section: {"kind": "Job"}}))
+
+    assert error.startswith("producer.kind is Job")
+    assert re.search(f"running Job finish.* to CronJob.*--from=cronjob/{NAME}", error)
+
+
+def test_worker_that_is_off_may_keep_kind_job(render: Render) -> None:
+    release = render({"producer": {**SOURCE, "kind": "Job", "enabled": False}})
+
+    assert not release.of_kind("CronJob")
+
+
+def test_worker_and_schedule_with_the_same_name_are_refused(render: Render) -> None:
+    values = {"schedules": {"Daily_import": {"schedule": "@daily", "queue": "test"}}}
+    worker = {"role": "producer", "source": "orders:read"}
+
+    [error] = refusals(render, values | {"workers": {"daily-import": worker | SOURCE}})
+
+    assert error.startswith("schedules.Daily_import and workers.daily-import would both be")
+    assert render(values | {"workers": {"daily-import": worker}}).get("Deployment", "daily-import")
+
+
+def test_run_needs_no_config_map_that_an_upgrade_of_the_code_deletes(render: Render) -> None:
+    before = render(WITH_CODE)
+    after = render(
+        {"producer": SOURCE, "workerDefaults": {"image": {"repository": "a/b", "tag": "1"}}}
+    )
+    pod = job(before)["template"]["spec"]
+
+    kept = {each.name for each in after.of_kind("ConfigMap")}
+    mounted = [each["configMap"] for each in pod["volumes"] if "configMap" in each]
+    assert [each.get("optional") for each in mounted if each["name"] not in kept] == [True, True]
+    assert not list(violations(pod))
+
+
+def test_run_reads_its_own_copy_of_the_code_while_helm_test_reads_the_config_map(
+    render: Render,
+) -> None:
+    release = render(merge(WITH_CODE, {"consumer": {"enabled": False}}))
+    pod = job(release)["template"]["spec"]
+
+    assert pod["initContainers"][0]["name"] == "copy-code"
+    assert {"name": "code-files", "emptyDir": {}} in pod["volumes"]
+    mount = {"name": "code-files", "mountPath": "/src", "readOnly": True}
+    assert mount in pod["containers"][0]["volumeMounts"]
+    volumes = {each["name"]: each for each in helm_test_pod(release).body["spec"]["volumes"]}
+    assert "configMap" in volumes["code-files"]
+
+
+@pytest.mark.parametrize("files", [["orders.py", ".env", "shop/data/rows.csv"], []], ids=len)
+def test_code_is_copied_or_the_pod_says_that_an_upgrade_replaced_it(
+    render: Render, tmp_path: Path, files: list[str]
+) -> None:
+    shipped, copy = tmp_path / "shipped", tmp_path / "copy"
+    (shipped / "..data").mkdir(parents=True)
+    copy.mkdir()
+    for name in files:
+        (shipped / "..data" / name).parent.mkdir(parents=True, exist_ok=True)
+        (shipped / "..data" / name).write_text(name)
+    pod = job(render(WITH_CODE))["template"]["spec"]
+    _, *script, _, _ = container(pod, "copy-code")["command"]
+
+    result = subprocess.run(
+        [sys.executable, *script, shipped, copy], capture_output=True, text=True, check=False
+    )
+
+    assert [(copy / name).read_text() for name in files] == files
+    assert result.returncode == (0 if files else 1)
+    assert ("Start a new run" in result.stderr) == (not files)
 
 
 def test_job_runs_an_inherited_sidecar_natively_while_a_deployment_does_not(render: Render) -> None:
@@ -41,7 +158,7 @@ def test_job_runs_an_inherited_sidecar_natively_while_a_deployment_does_not(rend
     release = render({"workerDefaults": defaults, "producer": SOURCE})
 
     proxy = templated | {"args": ["release-name"]}
-    pod = job(release).body["spec"]["template"]["spec"]
+    pod = job(release)["template"]["spec"]
     assert [each["name"] for each in pod["containers"]] == ["producer"]
     assert pod["initContainers"][:2] == [fetch, proxy | {"restartPolicy": "Always"}]
     assert pod_spec(release, "consumer")["containers"][1:] == [proxy]
@@ -49,11 +166,11 @@ def test_job_runs_an_inherited_sidecar_natively_while_a_deployment_does_not(rend
 
 def test_job_without_other_init_containers_still_gets_its_sidecar(render: Render) -> None:
     image = {"repository": "shop/import", "tag": "1"}
-    program = {"kind": "Job", "framework": "none", "existingSecret": "login", "image": image}
+    program = {"kind": "CronJob", "framework": "none", "existingSecret": "login", "image": image}
 
     release = render({"producer": {**program, "extraContainers": [PROXY]}})
 
-    pod = job(release).body["spec"]["template"]["spec"]
+    pod = job(release)["template"]["spec"]
     assert pod["initContainers"] == [PROXY | {"restartPolicy": "Always"}]
 
 
@@ -62,53 +179,44 @@ def test_schedule_gets_no_sidecar_that_would_keep_its_job_running(render: Render
 
     release = render({"workerDefaults": {"extraContainers": [PROXY]}, "schedules": schedules})
 
-    (cron_job,) = release.of_kind("CronJob")
-    pod = cron_job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+    pod = dict(pod_specs(release))[release.get("CronJob", "nightly").name]
     assert [each["name"] for each in pod["containers"]] == ["tick"]
-
-
-def test_job_name_changes_with_its_pods(render: Render) -> None:
-    one, same, other = (
-        job(render({"workers": {"import": {"role": "producer", **SOURCE, "rate": rate}}})).name
-        for rate in (0, 0, 5)
-    )
-    assert one == same != other
-
-
-def test_job_name_changes_with_its_completions(render: Render) -> None:
-    """Kubernetes refuses to change the `completions` of an existing Job."""
-    one, two = (
-        job(render({"producer": {**SOURCE, "completions": count}})).name for count in (1, 2)
-    )
-    assert one != two
 
 
 def test_job_runs_once_under_the_ha_profile(render: Render) -> None:
     values = load_values([CHART / "profiles/ha.yaml"], sets=["broker.auth.existingSecret=mine"])
 
-    spec = job(render(merge(values, {"producer": SOURCE}))).body["spec"]
+    spec = job(render(merge(values, {"producer": SOURCE})))
 
     assert (spec["completions"], spec["parallelism"]) == (1, 1)
 
 
-def test_limits_of_a_job_reach_it_without_running_it_again(render: Render) -> None:
+def test_limits_of_a_job_reach_it(render: Render) -> None:
     limits = {"backoffLimit": 0, "activeDeadlineSeconds": 3_000_000}
 
     default, limited = (job(render({"producer": SOURCE | own})) for own in ({}, limits))
 
-    assert [default.body["spec"].get(name) for name in limits] == [6, None]
-    assert {name: limited.body["spec"][name] for name in limits} == limits
-    assert limited.name == default.name
+    assert [default.get(name) for name in limits] == [6, None]
+    assert {name: limited[name] for name in limits} == limits
 
 
-@pytest.mark.parametrize("name", ["completions", "backoffLimit", "activeDeadlineSeconds"])
-def test_value_of_a_job_is_refused_for_a_deployment_unless_inherited(
-    render: Render, name: str
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("schedule", "@daily"),
+        ("timeZone", "Europe/Berlin"),
+        ("completions", 2),
+        ("backoffLimit", 2),
+        ("activeDeadlineSeconds", 2),
+    ],
+)
+def test_value_of_a_cron_job_is_refused_for_a_deployment_unless_inherited(
+    render: Render, name: str, value: object
 ) -> None:
-    [error] = refusals(render, {"producer": {name: 2}})
+    [error] = refusals(render, {"producer": {name: value}})
 
-    assert error.startswith(f"producer.{name} is set, but only a Job has that value")
-    assert render({"workerDefaults": {name: 2}}).get("Deployment", "producer")
+    assert error.startswith(f"producer.{name} is set, but only a CronJob has that value")
+    assert render({"workerDefaults": {name: value}}).get("Deployment", "producer")
 
 
 def test_only_a_producer_in_a_deployment_gets_the_hint_of_its_kind(render: Render) -> None:
@@ -124,27 +232,6 @@ def test_only_a_producer_in_a_deployment_gets_the_hint_of_its_kind(render: Rende
     assert hints == {"producer": "Deployment"}
 
 
-@pytest.mark.parametrize(
-    ("own", "suffix", "completions"),
-    [({}, "ce6bef97", 1), ({"replicas": 2}, "cc094829", 2), ({"completions": 2}, "cc094829", 2)],
-)
-def test_job_of_chart_0_5_0_stays_until_its_pod_changes(
-    render: Render, own: dict[str, int], suffix: str, completions: int
-) -> None:
-    """That chart gave these names, which hash the pod. Its Jobs must not run a second time."""
-    name = f"release-name-rabbitmq-workers-producer-{suffix}"
-    live = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}}
-    options = RenderOptions(is_upgrade=True, objects=(json.dumps(live),))
-    producer = {**SOURCE, **own, "image": {"repository": "shop/import", "tag": "1"}}
-
-    kept = job(render({"producer": producer}, options))
-    changed = job(render({"producer": {**producer, "rate": 0}}, options))
-
-    assert (kept.name, kept.body["spec"]["completions"]) == (name, completions)
-    assert kept.body["spec"]["template"]["spec"]["restartPolicy"] == "OnFailure"
-    assert changed.body["spec"]["template"]["spec"]["restartPolicy"] == "Never"
-
-
 def test_workers_missing_alert_ignores_jobs(render: Render) -> None:
     release = render({"producer": SOURCE, "monitoring": {"prometheusRule": {"enabled": True}}})
     rules = str([each.body for each in release.of_kind("PrometheusRule")])
@@ -154,9 +241,9 @@ def test_workers_missing_alert_ignores_jobs(render: Render) -> None:
 
 def test_job_with_endless_source_autoscaler_or_budget_is_refused(render: Render) -> None:
     producer = {
-        "kind": "Job",
+        "kind": "CronJob",
         "autoscaling": {"type": "hpa"},
         "podDisruptionBudget": {"enabled": True},
     }
     errors = refusals(render, {"producer": producer})
-    assert [line.partition(", but ")[0] for line in errors] == ["producer.kind is Job"] * 3
+    assert [line.partition(", but ")[0] for line in errors] == ["producer.kind is CronJob"] * 3

@@ -70,11 +70,11 @@ def test_command_args_probes_and_init_containers_reach_the_pod(own: Render) -> N
 
 
 def test_own_images_render_with_a_job_keda_or_network_policies(own: Render) -> None:
-    release = own("producer.kind=Job,consumer.autoscaling.type=keda")
+    release = own("producer.kind=CronJob,consumer.autoscaling.type=keda")
     (trigger,) = release.get("ScaledObject", "consumer").body["spec"]["triggers"]
 
     assert trigger["metadata"]["queueName"] == "test"
-    assert [job for job in release.of_kind("Job") if "producer" in job.name]
+    assert release.get("CronJob", "producer")
     assert own("networkPolicy.enabled=true").of_kind("NetworkPolicy")
 
 

@@ -62,12 +62,17 @@ def test_every_pod_that_inherits_root_also_inherits_its_user_namespace(
 def test_extra_pod_spec_refuses_every_field_that_the_chart_sets(
     render: Render, component: str
 ) -> None:
-    job: dict[str, Any] = {"role": "producer", "kind": "Job", "source": "orders:read", "queue": "a"}
+    job: dict[str, Any] = {
+        "role": "producer",
+        "kind": "CronJob",
+        "source": "orders:read",
+        "queue": "a",
+    }
     job |= {"runtimeClassName": "nvidia", **DNS}
     values = load_values([CHART / "ci/everything-on-values.yaml"])
     release = render({**values, "workers": {"once": job}})
     fields = pod_spec(release, "broker") | pod_spec(release, "producer")
-    fields |= next(pod for name, pod in pod_specs(release) if "-once-" in name)
+    fields |= next(pod for name, pod in pod_specs(release) if name.endswith("-once"))
 
     with pytest.raises(ValuesError) as refusal:
         render({component: {"extraPodSpec": fields}})

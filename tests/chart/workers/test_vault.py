@@ -14,7 +14,7 @@ from tests.support.guide import read_files
 INJECT = "vault.hashicorp.com/agent-inject"
 NO_SIDECAR = "vault.hashicorp.com/agent-pre-populate-only"
 JOB_AND_SCHEDULE = {
-    "producer": {"kind": "Job", "source": "shop:rows"},
+    "producer": {"kind": "CronJob", "source": "shop:rows"},
     "schedules": {"send_digest": {"queue": "test", "schedule": "0 3 * * *"}},
 }
 
@@ -28,7 +28,7 @@ def values_with(*names: str) -> dict[str, Any]:
 
 
 def schedule_pod(release: Release) -> Any:
-    [cron_job] = release.of_kind("CronJob")
+    cron_job = release.get("CronJob", "send-digest")
     return cron_job.body["spec"]["jobTemplate"]["spec"]["template"]
 
 
@@ -48,10 +48,9 @@ def test_consumer_keeps_vaults_annotations_as_written(render: Render) -> None:
 
 
 def test_job_producer_gets_no_sidecar(render: Render) -> None:
-    jobs = render(values_with("vault.yaml")).of_kind("Job")
-    [job] = (each for each in jobs if "-producer-" in each.name)
+    cron_job = render(values_with("vault.yaml")).get("CronJob", "producer")
 
-    assert_only_init_container(job.body["spec"]["template"])
+    assert_only_init_container(cron_job.body["spec"]["jobTemplate"]["spec"]["template"])
 
 
 def test_helm_test_pod_gets_no_sidecar_when_it_copies_a_deployment(render: Render) -> None:

@@ -165,7 +165,7 @@ def test_job_ignores_the_shared_autoscaler_and_budget(render: Render) -> None:
         "autoscaling": {"type": "hpa"},
         "podDisruptionBudget": {"enabled": True},
     }
-    release = render(layered("producer", defaults, {"kind": "Job", "source": "shop:read"}))
+    release = render(layered("producer", defaults, {"kind": "CronJob", "source": "shop:read"}))
 
     scalers = release.of_kind("HorizontalPodAutoscaler", "PodDisruptionBudget")
     assert {each.short_name for each in scalers} == {"consumer", "mails"}
@@ -181,7 +181,7 @@ def test_default_for_one_role_leaves_the_other_alone(render_with: Render) -> Non
     ("expression", "expected"),
     [
         ("producer.prefetch=5", "producer.prefetch is set, but only a consumer"),
-        ("workers.mails.kind=Job", "workers.mails.kind is set, but only a producer"),
+        ("workers.mails.kind=CronJob", "workers.mails.kind is set, but only a producer"),
         ("consumer.code.files.a=b", "move it to workerDefaults.code"),
         ("workerDefaults.autoscaling.type=keda", "set producer.autoscaling.type to hpa or none"),
     ],

@@ -1,11 +1,15 @@
-"""`make drills ONLY=batches`: on a real Kubernetes, nothing that is stopped counts as done."""
+"""`make drills ONLY=batches`: a run starts only when asked, and a stopped one isn't done."""
 
 import json
+import re
 import shlex
+from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import pytest
 import yaml
@@ -15,6 +19,7 @@ from devcluster.release.watch import Watch, container_statuses, name
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support import batches, database
 from tests.cluster.support.package_index import package_index
+from tests.cluster.support.reader import FULLNAME, Reader, reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import (
     create_target,
@@ -23,10 +28,11 @@ from tests.cluster.support.releases import (
     worker_image_values,
 )
 from tests.support.commands import shell_lines
-from tests.support.guide import read_page, section
+from tests.support.guide import read_files, read_page, section
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 
+PAGE = read_page("guides/workers/batches.md")
 ROWS = 3000
 SHOP = """\
 import os, psycopg
@@ -79,12 +85,12 @@ def batch_values(shop: Shop, tmp_path: Path) -> str:
     """Return Helm's option that adds the worker `batch`, in place of the samples."""
     files = {"shop.py": SHOP, "requirements.txt": "psycopg[binary]"}
     index = package_index(shop.target.cluster, "psycopg[binary]")
-    job = {"role": "producer", "kind": "Job", "source": "shop:rows", "queue": "rows", "rate": 150}
+    job = {"role": "producer", "kind": "CronJob", "source": "shop:rows", "queue": "rows"}
     values = {
         "workerDefaults": {"code": {"files": files}, "packageIndex": {"url": index}},
         "producer": {"enabled": False},
         "consumer": {"enabled": False},
-        "workers": {"batch": {**job, "env": {"DATABASE_URL": database.URL}}},
+        "workers": {"batch": {**job, "rate": 150, "env": {"DATABASE_URL": database.URL}}},
     }
     (tmp_path / "batch.yaml").write_text(yaml.safe_dump(values))
     return f"--values={tmp_path / 'batch.yaml'}"
@@ -145,18 +151,18 @@ def test_evicted_hook_is_replaced_and_helm_succeeds(shop: Shop, action: str, hoo
 
 @pytest.mark.parametrize("run", range(4))
 @pytest.mark.parametrize("interruption", ["eviction", "deletion"])
-def test_job_whose_pod_is_stopped_half_way_publishes_every_row(
+def test_run_whose_pod_is_stopped_half_way_publishes_every_row(
     shop: Shop, batch_values: str, interruption: str, run: int
 ) -> None:
-    shop.kubectl("delete", "job", f"--selector={batches.PODS}", "--cascade=foreground")
     shop.upgrade(batch_values)
+    batches.start_run(shop, f"{interruption}-{run}")
 
     pod = batches.wait_for_line(shop, '"event": "progress"')
     if interruption == "eviction":
         shop.evict(pod)
     else:
         shop.delete_pods(pod)
-    batches.wait_for_job(shop, "Complete")
+    batches.wait_for_run(shop, f"{interruption}-{run}", "Complete")
 
     ids = batches.take_ids(shop)
     print(f"{interruption} {run}: {len(ids)} rows in {ids.total()} messages")
@@ -164,15 +170,16 @@ def test_job_whose_pod_is_stopped_half_way_publishes_every_row(
     assert ROWS < ids.total() < 2 * ROWS
 
 
-def test_source_that_raises_fails_helm_and_its_log_shows_why(shop: Shop, batch_values: str) -> None:
+def test_source_that_raises_fails_its_run_and_the_log_shows_why(
+    shop: Shop, batch_values: str
+) -> None:
     failing = "workers.batch.source=shop:spoilt,workers.batch.rate=0,workerDefaults.backoffLimit=1"
+    shop.upgrade(batch_values, f"--set={failing}")
 
-    shop.upgrade(batch_values, f"--set={failing}", "--wait-for-jobs", code=1)
+    batches.start_run(shop, "import-2")
 
-    batches.wait_for_job(shop, "Failed")
-    guide = section(read_page("guides/workers/batches.md"), "When a Job fails")
-    guide = guide.replace("instance=demo", f"instance={shop.target.release}")
-    logs, delete = shell_lines(guide.replace("component=producer", "component=batch"))
+    batches.wait_for_run(shop, "import-2", "Failed")
+    logs, delete = shell_lines(section(PAGE, "When a run fails"))
     output = shop.kubectl(*shlex.split(logs)[1:])
     assert output.count(r"raise ValueError(\"the last row is spoilt\")") == 2
     assert batches.take_ids(shop).total() == 2 * ROWS
@@ -190,3 +197,139 @@ def test_source_that_ends_in_a_deployment_is_published_once(shop: Shop, batch_va
     assert set(batches.take_ids(shop).values()) == {2}
     (status,) = (each for each in Watch(shop.target).statuses() if each.name == pod)
     assert (status.ready, status.restarts) == (True, 0)
+
+
+HANDLER = """\
+from rabbitmq_workers import App
+
+app = App()
+
+@app.consumer("orders")
+def book(order: dict) -> None:
+    print(f"booked {order['id']}.", flush=True)
+"""
+
+
+@pytest.fixture
+def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+    user = reader(cluster, f"runs-{uuid4().hex[:8]}", tmp_path)
+    yield user
+    delete_namespace(user.target)
+
+
+def scripts(heading: str) -> list[str]:
+    """Return each shell block of a section of the guide as one command line."""
+    blocks = re.findall(r"(?s)```sh\n(.*?)\n```", section(PAGE, heading))
+    return [block.replace("\n  ", " ").replace("\n", " && ") for block in blocks]
+
+
+def test_guide_runs_a_batch_by_hand_with_a_parameter_and_on_a_schedule_and_never_else(
+    user: Reader,
+) -> None:
+    client = ReleaseClient(user.target)
+    files = read_files("guides/workers/batches.md")
+    for file in ("backfill.py", "batch.yaml", "nightly.yaml"):
+        (user.folder / file).write_text(files[file])
+    (user.folder / "shop.py").write_text(HANDLER)
+    # Code can't ship a database, so the source creates the guide's in its pod.
+    rows = "create table orders as select value as id, 'teapot' as item from json_each('{}')"
+    create = f"sqlite3.connect('/tmp/shop.db').execute({rows.format([*range(910, 1010)])!r})"
+    source = files["backfill.py"].replace('"shop.db"', '"/tmp/shop.db"')
+    (user.folder / "backfill.py").write_text(f"{source}\nif 'MQ_SOURCE' in os.environ: {create}\n")
+
+    [deploy] = scripts("Deploy it")
+    deploy += f" -f {worker_image_values(user.target.cluster)}"
+    first, second = scripts("Start a run")
+    wait = scripts("Wait for a run")[0]
+
+    def booked() -> Counter[int]:
+        log = user.run(f"kubectl logs deploy/{FULLNAME}-consumer")
+        return Counter(map(int, re.findall(r"booked (\d+)\.", log)))
+
+    user.run(deploy)
+    assert batches.runs(client, "producer") == []
+    user.run(first)
+    print(user.run(wait.replace("import-2", "import-1")))
+    assert booked() == Counter(range(910, 1010))
+    assert '"confirmed": 100' in user.run("kubectl logs --follow job/import-1")
+
+    user.run(f"{deploy} --set producer.logLevel=debug")
+    user.run("helm rollback demo --wait")
+    assert batches.runs(client, "producer") == ["import-1"]
+    assert booked().total() == 100
+
+    user.run(second)
+    user.run(wait)
+    assert booked() == Counter(range(910, 1010)) + Counter(range(1000, 1010))
+
+    due = datetime.now(UTC) + timedelta(minutes=1)
+    schedule = f"--set 'producer.schedule={due.minute} {due.hour} * * *,producer.timeZone=Etc/UTC'"
+    user.run(f"{deploy} -f nightly.yaml {schedule}")
+    wait_for(lambda: booked().total() >= 210)
+    assert len(batches.runs(client, "producer")) == 3
+    assert booked().total() == 210
+
+
+def test_schedule_that_is_added_later_makes_up_only_for_the_last_hour(user: Reader) -> None:
+    client = ReleaseClient(user.target)
+    now = datetime.now(UTC)
+    late = {"old": now - timedelta(hours=2), "recent": now - timedelta(minutes=20)}
+    batch = {"role": "producer", "kind": "CronJob", "source": "shop:rows"}
+
+    def deploy(workers: dict[str, Any]) -> None:
+        values = {
+            "workers": workers,
+            "consumer": {"enabled": False},
+            "producer": {"enabled": False},
+        }
+        values |= {"broker": {"enabled": False}, "externalBroker": {"existingSecret": "login"}}
+        client.helm("upgrade", REPOSITORY / "chart", "-i", f"--set-json={json.dumps(values)}")
+
+    client.kubectl("create", "secret", "generic", "login", "--from-literal=MQ_URL=amqp://localhost")
+    deploy(dict.fromkeys(late, batch))
+    # Age the CronJobs. Kubernetes makes up for the runs that were due since this time.
+    status = json.dumps({"status": {"lastScheduleTime": f"{now - timedelta(days=3):%FT%TZ}"}})
+    for worker in late:
+        cron_job = client.resource("cronjob", worker)
+        client.kubectl("patch", cron_job, "--subresource=status", f"--patch={status}")
+
+    deploy({key: batch | {"schedule": f"{at.minute} {at.hour} * * *"} for key, at in late.items()})
+
+    wait_for(lambda: bool(batches.runs(client, "recent")))
+    assert batches.runs(client, "old") == []
+
+
+def test_run_that_spans_an_upgrade_of_the_code_finishes_unless_its_pod_is_replaced(
+    user: Reader,
+) -> None:
+    client = ReleaseClient(user.target)
+    off = {"producer": {"enabled": False}, "consumer": {"enabled": False}}
+    # The source imports a module after the gate, so it needs its files until the end.
+    source = batches.GATED_SOURCE + "    import later\n"
+
+    def deploy(later: str) -> None:
+        defaults = {"code": {"files": {"gated.py": source, "later.py": later}}, "backoffLimit": 1}
+        client.deploy(batches.GATED_BATCH | off | {"workerDefaults": defaults})
+
+    def logs(run: str) -> str:
+        return client.kubectl("logs", f"--selector=job-name={run}", "--ignore-errors")
+
+    deploy("print('the old code')")
+    for run in ("kept", "import-2"):
+        batches.start_run(client, run)
+    wait_for(lambda: all("at the gate" in logs(run) for run in ("kept", "import-2")))
+
+    deploy("print('the new code')")
+    client.delete_pods("--selector=job-name=import-2")
+
+    batches.wait_for_run(client, "import-2", "Failed")
+    why = user.run(scripts("When a run fails")[0])
+    print(why)
+    assert "An upgrade or a rollback has replaced the code of this run" in why
+    user.run(scripts("Wait for a run")[0], code=1)
+
+    # An edit of the pod makes the kubelet update its volumes now.
+    client.kubectl("annotate", "pods", "--selector=job-name=kept", "example.com/refresh=now")
+    client.kubectl("exec", "job/kept", "--", "sh", "-c", f"sleep 5 && touch {batches.GATE}")
+    batches.wait_for_run(client, "kept", "Complete")
+    assert "the old code" in logs("kept")

@@ -13,6 +13,7 @@ from chartproof import load_values
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.ledger import format_result
 from devcluster.release.watch import name, pod_status
+from tests.cluster.support.batches import start_run
 from tests.cluster.support.flux import helm_controller, serving_chart
 from tests.cluster.support.mistakes import MISTAKES, TRAFFIC
 from tests.cluster.support.reader import Reader, reader
@@ -33,7 +34,7 @@ pytestmark = pytest.mark.needs("cluster", "helm4")
 PAGE = "guides/chart/gitops.md"
 PRODUCERS = "app.kubernetes.io/component=producer"
 CONSUMERS = "app.kubernetes.io/component=consumer"
-IMPORT = "producer.kind=Job,producer.source=shop:rows,broker.resources.requests.cpu=100m"
+IMPORT = "producer.kind=CronJob,producer.source=shop:rows,broker.resources.requests.cpu=100m"
 # The import runs until the test ends it, so it outlasts any timeout.
 CODE = """\
 from pathlib import Path
@@ -105,6 +106,8 @@ def test_long_import_runs_once_through_failed_upgrades_that_the_guide_explains(
 
     with auditing_on_nodes(user.target) as ledger:
         assert deploy(client) == "InstallSucceeded"
+        start_run(client, "import-1", "producer")
+        wait_for(lambda: bool(user.watch.pods(PRODUCERS)))
         [importer] = user.watch.pods(PRODUCERS)
 
         assert deploy(client, "consumer.handler=shop:missing_handler") == "UpgradeFailed"

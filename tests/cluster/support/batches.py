@@ -1,4 +1,4 @@
-"""A producer's Job on the cluster: its pods, and the messages that it has published."""
+"""The runs of a batch on the cluster: their pods, and the messages that they have published."""
 
 import json
 from collections import Counter
@@ -21,13 +21,13 @@ def rows():
         yield []
     yield [Publishing("", id="last")]
 """
-GATED_JOB = {
+GATED_BATCH = {
     "workerDefaults": {"code": {"files": {"gated.py": GATED_SOURCE}}},
     "workers": {
-        "batch": {"role": "producer", "kind": "Job", "source": "gated:rows", "queue": "rows"}
+        "batch": {"role": "producer", "kind": "CronJob", "source": "gated:rows", "queue": "rows"}
     },
 }
-"""Values for a Job that waits half way, until a test opens the gate in its pod."""
+"""Values for a batch that waits half way, until a test opens the gate in its pod."""
 TAKE_IDS = """
 import json, os
 from admin.common.management import log_in
@@ -37,6 +37,17 @@ options = {"count": 100_000, "ackmode": "ack_requeue_false", "encoding": "auto"}
 body = log_in(settings, settings.logins()).request("POST", "queues/%2F/rows/get", options)
 print(json.dumps([each["properties"]["message_id"] for each in json.loads(body)]))
 """
+
+
+def start_run(client: ReleaseClient, run: str, worker: str = "batch") -> None:
+    """Start a run of a worker's CronJob."""
+    client.kubectl("create", "job", run, f"--from={client.resource('cronjob', worker)}")
+
+
+def runs(client: ReleaseClient, worker: str = "batch") -> list[str]:
+    """Return the names of a worker's Jobs."""
+    selector = f"--selector=app.kubernetes.io/component={worker}"
+    return client.kubectl("get", "jobs", selector, "-o=jsonpath={.items[*].metadata.name}").split()
 
 
 def wait_for_line(client: ReleaseClient, text: str) -> str:
@@ -53,10 +64,9 @@ def wait_for_line(client: ReleaseClient, text: str) -> str:
     return found[0]
 
 
-def wait_for_job(client: ReleaseClient, condition: str) -> None:
-    """Wait until the Job of the worker `batch` is Complete or Failed."""
-    job = client.resource("job", "batch")
-    client.kubectl("wait", job, f"--for=condition={condition}", "--timeout=5m")
+def wait_for_run(client: ReleaseClient, run: str, condition: str) -> None:
+    """Wait until a run is Complete or Failed."""
+    client.kubectl("wait", f"job/{run}", f"--for=condition={condition}", "--timeout=5m")
 
 
 def take_ids(client: ReleaseClient) -> Counter[str]:

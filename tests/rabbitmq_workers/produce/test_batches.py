@@ -152,7 +152,7 @@ def test_source_that_ends_in_a_deployment_keeps_its_process_ready_and_warns(
 ) -> None:
     producer = harness.start("produce", source="sources:three", hint_kind="Deployment")
 
-    assert "kind: Job" in producer.wait_for("source_ended", level="warning")["detail"]
+    assert "kind: CronJob" in producer.wait_for("source_ended", level="warning")["detail"]
     assert producer.ask("/livez") == producer.ask("/readyz") == (200, "ok\n")
     assert producer.metric("source_ended") == producer.metric("ready") == 1
     assert producer.stop() == 0

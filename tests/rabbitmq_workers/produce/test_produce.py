@@ -255,7 +255,7 @@ def test_source_without_signature_is_called_without_arguments() -> None:
             "The source (sources.py: def nothing() -> None:) has already run, and returned None."
             " Each restart or retry runs it again, and repeats whatever it has published. If the"
             " function publishes by itself, add `yield from ()` at its end, and set the producer's"
-            " kind to Job in the chart's values. Otherwise, use yield for each message.",
+            " kind to CronJob in the chart's values. Otherwise, use yield for each message.",
         ),
     ],
 )

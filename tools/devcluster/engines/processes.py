@@ -82,7 +82,7 @@ def _refuse_what_needs_kubernetes(release: Release) -> None:
         raise NeedsKubernetesError(f"broker.replicas is {replicas}")
 
     runnable = [release.get("Deployment", "reconciler"), *_workers(release)]
-    for workload in release.of_kind("Deployment", "Job"):
+    for workload in release.of_kind("Deployment"):
         is_idle = workload.is_hook or workload.body["spec"].get("replicas") == 0
         if not is_idle and workload not in runnable:
             raise NeedsKubernetesError(f"{workload.short_name} runs an image of its own")

@@ -24,7 +24,7 @@ def check_messages(
     """Watch messages flow, and return the result in one line.
 
     Calls `poll` every second, which may raise to give up. Raises ChartproofError if a confirmed
-    message is never handled, or if nothing is confirmed although a producer isn't a Job or CronJob.
+    message is never handled, or if nothing is confirmed although a producer isn't a CronJob.
     """
     producers = workloads(release, "produce")
     if not producers:
@@ -32,7 +32,7 @@ def check_messages(
     if not workloads(release, "run"):
         return "The release has no consumer, so no messages were checked."
 
-    is_finite = all(producer.kind in ("Job", "CronJob") for producer in producers)
+    is_finite = all(producer.kind == "CronJob" for producer in producers)
     with progress.step("watch the messages") as show:
         for second in range(1, FIRST_MESSAGE_SECONDS + 1):
             time.sleep(1)
@@ -49,7 +49,7 @@ def check_messages(
         if result.confirmed:
             return format_result(result)
         if is_finite:
-            return "The producer's Job published nothing new, so no messages were checked."
+            return "The producer's CronJob published nothing new, so no messages were checked."
         raise ChartproofError(
             f"no message was confirmed in {FIRST_MESSAGE_SECONDS} s; see the producer's log"
         )

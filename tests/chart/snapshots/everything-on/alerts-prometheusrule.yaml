@@ -406,7 +406,7 @@ spec:
             team: orders
         - alert: ProducerSourceEnded
           annotations:
-            description: '{{ $labels.worker }} publishes nothing more, because its source has ended. To run a source once, use kind: Job.'
+            description: '{{ $labels.worker }} publishes nothing more, because its source has ended. For a source that ends, use kind: CronJob.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producersourceended'
             summary: 'A producer''s source has ended'
           expr: 'max by (worker) (workers_source_ended{job="workers"}) > 0'

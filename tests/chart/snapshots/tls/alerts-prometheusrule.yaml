@@ -400,7 +400,7 @@ spec:
             severity: warning
         - alert: ProducerSourceEnded
           annotations:
-            description: '{{ $labels.worker }} publishes nothing more, because its source has ended. To run a source once, use kind: Job.'
+            description: '{{ $labels.worker }} publishes nothing more, because its source has ended. For a source that ends, use kind: CronJob.'
             runbook_url: 'docs/operations/alerts.md#producersourceended'
             summary: 'A producer''s source has ended'
           expr: 'max by (worker) (workers_source_ended{job="default/release-name-rabbitmq-workers-workers"}) > 0'
