@@ -11,6 +11,7 @@ import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.watch import Watch
+from tests.cluster.support import batches
 from tests.cluster.support.application import Application, application
 from tests.cluster.support.releases import (
     GENTLE_RATE,
@@ -168,3 +169,34 @@ def test_sync_without_hooks_under_argo_cd_succeeds_despite_a_full_quota(
         print(f"a sync without hooks: {app.wait_until_healthy()}")
 
         wait_for(lambda: count_ready_pods(Watch(app.reader.target))["producer"] == 0)
+
+
+def test_sync_under_argo_cd_neither_starts_nor_prunes_a_run(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    code = {"shop.py": "def rows():\n    yield 'row'\ndef spoilt():\n    yield 1 / 0\n"}
+    batch = {"role": "producer", "kind": "CronJob", "source": "shop:rows", "backoffLimit": 0}
+
+    with application(cluster, "argo-runs", tmp_path) as app:
+        app.commit(yaml.safe_load(worker_image_values(cluster).read_text()))
+        app.commit({"producer": {"enabled": False}, "consumer": {"enabled": False}})
+        app.commit({"workerDefaults": {"code": {"files": code}}, "workers": {"batch": batch}})
+        app.follow_section("Create the Secrets")
+        app.apply()
+        app.wait_until_healthy()
+        assert batches.runs(app.client) == []
+
+        batches.start_run(app.client, "complete")
+        batches.wait_for_run(app.client, "complete", "Complete")
+        app.commit({"workers": {"batch": {"source": "shop:spoilt"}}})
+        app.wait_until_healthy()
+        batches.start_run(app.client, "failed")
+        batches.wait_for_run(app.client, "failed", "Failed")
+
+        app.commit({"workers": {"batch": {"logLevel": "debug"}}})
+        print(f"\na failed run by hand, and a sync: {app.wait_until_healthy()}")
+        assert batches.runs(app.client) == ["complete", "failed"]
+
+        app.commit({"workers": {"batch": {"schedule": "* * * * *"}}})
+        state = app.wait_until(lambda state: state.health == "Degraded")
+        print(f"a failed run of a schedule: {state}")

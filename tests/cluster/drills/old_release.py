@@ -10,8 +10,10 @@ import pytest
 
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
+from tests.cluster.support import batches
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
 from tests.support.old_release import check_out, old_python_image
 
@@ -116,3 +118,33 @@ def booked(user: Reader) -> list[tuple[int, int]]:
     log = user.run("kubectl logs --tail=-1 --selector app.kubernetes.io/component=consumer")
     found = re.findall(r"booked (\d+) north order\.placed attempt (\d+)\.", log)
     return sorted((int(order), int(attempt)) for order, attempt in found)
+
+
+def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user: Reader) -> None:
+    check_out(user.folder / "old")
+    client = ReleaseClient(user.target)
+    source = "def rows():\n    yield list(range(100))\n"
+    values = {
+        "workerDefaults": {"code": {"files": {"shop.py": source}}},
+        "producer": {"kind": "Job", "source": "shop:rows", "queue": "rows", "rate": 0},
+        "consumer": {"enabled": False},
+    }
+    (user.folder / "batch.json").write_text(json.dumps(values))
+    image = worker_image_values(user.target.cluster)
+    upgrade = f"helm upgrade --install own -f {image} -f batch.json --wait --timeout 10m"
+
+    user.run(f"{upgrade} old/chart --wait-for-jobs")
+    wait_for(lambda: count_messages(user, "rows") == 100)
+    assert "First let a running Job finish" in user.run(f"{upgrade} ./chart", code=1)
+
+    user.run(f"{upgrade} ./chart --set producer.kind=CronJob")
+    assert batches.runs(client, "producer") == []
+    assert count_messages(user, "rows") == 100
+
+    batches.start_run(client, "import-1", "producer")
+    wait_for(lambda: count_messages(user, "rows") == 200)
+
+    # As the changelog warns, the old revision brings its Job back.
+    user.run("helm rollback own --wait --wait-for-jobs --timeout 10m")
+    wait_for(lambda: count_messages(user, "rows") == 300)
+    assert "import-1" not in batches.runs(client, "producer")

@@ -3,11 +3,13 @@
 import json
 import shlex
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
+from chartproof.chart.values import merge
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.reader import FULLNAME, Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
@@ -114,3 +116,33 @@ def test_failed_migration_leaves_the_old_worker_and_the_fixed_one_rolls_out(user
 
     migrate("import os; os.environ['DATABASE_URL']")
     assert ready_pods() - old
+
+
+EXPORT = """\
+import os, pika
+channel = pika.BlockingConnection(pika.URLParameters(os.environ["MQ_URL"])).channel()
+channel.confirm_delivery()
+channel.basic_publish("", os.environ["MQ_QUEUE"], b"exported", mandatory=True)
+"""
+
+
+def test_custom_image_runs_on_a_schedule(cluster: NodeCluster, tmp_path: Path) -> None:
+    user = reader(cluster, "own-schedule", tmp_path)
+    files = read_files("getting-started/own-images.md")
+    values = merge(yaml.safe_load(files["own.yaml"]), yaml.safe_load(files["nightly.yaml"]))
+    # The worker image has pika, so it stands in for the reader's image.
+    image = yaml.safe_load(worker_image_values(cluster).read_text())["workerDefaults"]["image"]
+    export = {"image": image, "command": ["python3", "-c", EXPORT], "schedule": "* * * * *"}
+    off = {"producer": {"enabled": False}, "consumer": {"enabled": False}}
+    values = merge(values, off | {"workers": {"export": export}})
+    (tmp_path / "values.yaml").write_text(yaml.safe_dump(values))
+
+    try:
+        user.run("helm install own ./chart -f values.yaml --wait --timeout 10m")
+        wait_for(
+            lambda: any(job["status"].get("succeeded") for job in find(user, "jobs", "export"))
+        )
+        user.run("kubectl create job first-run --from=cronjob/own-rabbitmq-workers-export")
+        user.run("kubectl wait job/first-run --for=condition=Complete --timeout=5m")
+    finally:
+        delete_namespace(user.target)
