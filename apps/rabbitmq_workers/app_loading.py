@@ -7,6 +7,7 @@ from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.lazy_imports import import_own_modules
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.runtime import loader
 
@@ -26,6 +27,7 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
     """
     found = loader.find(variable, name)
     if isinstance(found, App):
+        import_own_modules(found, variable, name)
         check_app(found)
         return found
 

@@ -5,8 +5,9 @@ import json
 import re
 
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.inspection import inspect_app
+from rabbitmq_workers.cli.inspection import describe_missing, inspect_app, warn
 from rabbitmq_workers.consume.definitions import Version, app_definitions
+from rabbitmq_workers.lazy_imports import find_unimported
 from rabbitmq_workers.runtime.shutdown import Exit
 
 DEFAULT_VERSION = "4.3"
@@ -25,6 +26,7 @@ def definitions(arguments: argparse.Namespace) -> Exit:
     policies, but no users. An import replaces policies of the same name, and deletes nothing.
     """
     app = inspect_app(arguments.app)
+    warn(describe_missing(find_unimported(app)))
     print(json.dumps(app_definitions(app, arguments.vhost, arguments.rabbitmq), indent=2))
     return Exit.DRAINED
 

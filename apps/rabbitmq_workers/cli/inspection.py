@@ -1,11 +1,13 @@
 """Imports an app without running it."""
 
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import redirect_stdout
+from pathlib import Path
 
 from rabbitmq_workers.app import App
 from rabbitmq_workers.app_loading import check_app
+from rabbitmq_workers.lazy_imports import import_own_modules
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.testing.capture import Capture
@@ -26,9 +28,20 @@ def inspect_app(name: str) -> App:
                 ' app = App(), and decorate each handler with @app.consumer("QUEUE").'
             )
             raise loader.config_error("", name, why)
+        import_own_modules(app, "", name)
         check_app(app)
 
     return app
+
+
+def describe_missing(unimported: Mapping[str, Path | None]) -> Iterator[str]:
+    """Yield a warning for each lazy import that has no file."""
+    for name, file in unimported.items():
+        if file is None:
+            yield (
+                f"The app imports {name!r} lazily, but it is missing here. Unless it is optional,"
+                " correct the name or install its package."
+            )
 
 
 def warn(warnings: Iterable[str]) -> None:

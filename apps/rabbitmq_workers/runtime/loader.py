@@ -9,7 +9,8 @@ import pkgutil
 import platform
 import sys
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from types import FrameType, ModuleType, TracebackType
@@ -31,18 +32,26 @@ def find(variable: str, spec: str) -> object:
     """Import `module:name`. Raises ConfigError with the cause and its file and line."""
     module_name, name = split(variable, spec)
 
-    try:
+    with importing(variable, spec, module_name):
         module = importlib.import_module(module_name)
-    except (Exception, SystemExit) as error:
-        _refuse_patched_threads(variable, spec)  # Beside a second thread, patching fails an import.
-        raise config_error(variable, spec, _explain_import_error(module_name, error)) from error
+        found = getattr(module, name, None)  # This imports too, if the name is lazy.
 
-    _refuse_patched_threads(variable, spec)
-
-    found = getattr(module, name, None)
     if found is None:
         raise config_error(variable, spec, _explain_missing_name(module, name))
     return found
+
+
+@contextmanager
+def importing(variable: str, spec: str, module_name: str, preface: str = "") -> Iterator[None]:
+    """Turn the failure of the block's import into a ConfigError, which starts with `preface`."""
+    try:
+        yield
+    except (Exception, SystemExit) as error:
+        _refuse_patched_threads(variable, spec)  # Beside a second thread, patching fails an import.
+        reason = preface + _explain_import_error(module_name, error)
+        raise config_error(variable, spec, reason) from error
+
+    _refuse_patched_threads(variable, spec)
 
 
 def _refuse_patched_threads(variable: str, spec: str) -> None:

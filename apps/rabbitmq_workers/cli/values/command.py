@@ -7,7 +7,7 @@ import sys
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
-from rabbitmq_workers.cli.inspection import inspect_app, warn
+from rabbitmq_workers.cli.inspection import describe_missing, inspect_app, warn
 from rabbitmq_workers.cli.values import bundle
 from rabbitmq_workers.cli.values.generate import chart_values, dump
 from rabbitmq_workers.cli.values.requirements import (
@@ -18,6 +18,7 @@ from rabbitmq_workers.cli.values.requirements import (
     lists_packages,
 )
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.lazy_imports import find_unimported
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
@@ -45,6 +46,8 @@ def values(arguments: argparse.Namespace) -> Exit:
     """
     imports = Imports()
     app = inspect_app(arguments.app)
+    imports.lazy = find_unimported(app)
+    warn(describe_missing(imports.lazy))
 
     document = chart_values(app, arguments.app, per_queue=arguments.per_queue)
 
@@ -150,6 +153,8 @@ class Imports:
     def __init__(self) -> None:
         self._root = Path.cwd()
         self._earlier_modules = set(sys.modules)
+        self.lazy: dict[str, Path | None] = {}
+        """The files of the libraries that the app will import when it uses them."""
 
         folders = dict.fromkeys(Path(entry).resolve() for entry in sys.path)
         self._folders = [
@@ -176,13 +181,13 @@ class Imports:
 
     def files(self) -> set[Path]:
         """Return the files of the app's modules, both as imported and with links followed."""
-        files = {_file(name) for name in sys.modules.keys() - self._earlier_modules}
+        files = self._modules().values()
         return {file.absolute() for file in files} | {file.resolve() for file in files}
 
     def libraries(self) -> list[str]:
         """Return the installed packages that the app has imported, and a pod doesn't have."""
-        names = sys.modules.keys() - self._earlier_modules
-        packages = {name.partition(".")[0] for name in names if _is_installed(_file(name))}
+        installed = [name for name, file in self._modules().items() if _is_installed(file)]
+        packages = {name.partition(".")[0] for name in installed}
         # The workers' own dependencies were all imported before the app.
         return sorted(name for name in packages - self._earlier_modules if not name.startswith("_"))
 
@@ -194,6 +199,11 @@ class Imports:
                 f" {sources[0]}. Reinstall your project with `pip install --editable .`, and run"
                 " this command again."
             )
+
+    def _modules(self) -> dict[str, Path]:
+        """Return the file of each module that the app imports, at once or lazily."""
+        imported = {name: _file(name) for name in sys.modules.keys() - self._earlier_modules}
+        return imported | {name: file for name, file in self.lazy.items() if file}
 
     def _is_package(self, folder: Path) -> bool:
         """Return True if the app imports the folder itself as a package, as in `import src.models`.
