@@ -3,13 +3,13 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from difflib import get_close_matches
 from enum import Enum, auto
 from pathlib import Path
 from typing import NamedTuple
+lazy from difflib import get_close_matches
 
-from chartproof.similarity import shortlist
 from chartproof.terminal import sanitize
+lazy from chartproof.similarity import shortlist
 
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and is untested on macOS"
 VALUES_FOLDER_HINT = (

@@ -6,6 +6,9 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 
+lazy from rich.console import Console
+lazy from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
+
 from chartproof.terminal import sanitize
 
 _set_step: ContextVar[Callable[[str], None] | None] = ContextVar("set_step", default=None)
@@ -18,9 +21,6 @@ def show(title: str) -> Iterator[None]:
     if not is_watched or os.getenv("TERM") == "dumb":
         yield
         return
-
-    from rich.console import Console
-    from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
     text = TextColumn("{task.description}{task.fields[step]}", markup=False)
     columns = SpinnerColumn("line"), TimeElapsedColumn(), text

@@ -7,6 +7,9 @@ RapidFuzz takes over for large input. It is imported only then, because that tak
 from collections.abc import Iterable, Sequence
 from difflib import Match, SequenceMatcher
 
+lazy from rapidfuzz import fuzz, process
+lazy from rapidfuzz.distance import Indel, Levenshtein
+
 _MAX_LINES_FOR_DIFFLIB = 400
 _MAX_LINES_FOR_INDEL = 20_000
 """`Indel` needs a bit for each pair of lines: 50 MB at this length, and 800 MB for 80,000 lines."""
@@ -25,8 +28,6 @@ class LineMatcher(SequenceMatcher[str]):
         if length <= _MAX_LINES_FOR_DIFFLIB:
             return super().get_matching_blocks()
 
-        from rapidfuzz.distance import Indel, Levenshtein
-
         # `Levenshtein` needs little memory, but may replace lines that `Indel` finds unchanged.
         editops = Indel.editops if length <= _MAX_LINES_FOR_INDEL else Levenshtein.editops
         return [Match(*block) for block in editops(*self._texts).as_matching_blocks()]
@@ -38,8 +39,6 @@ def shortlist(name: str, known: Iterable[str]) -> list[str]:
     names = sorted({*known}, reverse=True)
     if len(names) <= _SHORTLIST_LENGTH:
         return names
-
-    from rapidfuzz import fuzz, process
 
     best = process.extract(name, names, scorer=fuzz.ratio, limit=_SHORTLIST_LENGTH)
     return [other for other, _score, _index in best]

@@ -1,19 +1,22 @@
 """`chartproof coverage`."""
 
-import json
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
+lazy import json
 
 import typer
 
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
 from chartproof.terminal import echo
-
-if TYPE_CHECKING:
-    from chartproof.testing.coverage import Coverage
+lazy from chartproof.chart.chart import Chart
+lazy from chartproof.chart.config.file import all_cases
+lazy from chartproof.chart.config.unittest_suites import find_case, suite_cases
+lazy from chartproof.cli.selection import select
+lazy from chartproof.testing.coverage import Coverage, measure, report
+lazy from chartproof.testing.coverage.report import totals_by_chart
 
 
 class Format(StrEnum):
@@ -48,8 +51,6 @@ def coverage(
     jobs: Jobs = None,
 ) -> None:
     """Show the template branches that neither the defaults nor any case covers."""
-    from chartproof.cli.selection import select
-
     selection = select(charts, changed_since, jobs)
 
     coverages: dict[Path, Coverage] = {}
@@ -70,11 +71,6 @@ def coverage(
 
 
 def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dict[Path, Coverage]:
-    from chartproof.chart.chart import Chart
-    from chartproof.chart.config.file import all_cases
-    from chartproof.chart.config.unittest_suites import find_case, suite_cases
-    from chartproof.testing.coverage import measure
-
     chart = Chart.load(path)
     cases = [find_case(path, name) for name in names]
     if not cases:
@@ -88,16 +84,12 @@ def _print_totals(coverages: Mapping[Path, Coverage]) -> None:
     Most missed branches are older than the pull request, and `diff` already names the changed lines
     that no case reaches.
     """
-    from chartproof.testing.coverage.report import totals_by_chart
-
     echo(totals_by_chart({str(chart): result for chart, result in coverages.items()}), nl=False)
     if any(result.missing for result in coverages.values()):
         echo("To list the missed branches, leave out --changed-since.")
 
 
 def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:
-    from chartproof.testing.coverage import report
-
     if output is Format.LCOV:
         return "".join(map(report.lcov, coverages.values()))
     if output is Format.JSON:

@@ -6,13 +6,12 @@ from chartproof import progress
 from chartproof.cli.options import ChangedSince, Charts
 from chartproof.errors import ChartproofError
 from chartproof.terminal import echo
+lazy from chartproof.chart.dependencies import download_missing
+lazy from chartproof.cli.selection import select
 
 
 def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> None:
     """Download missing or outdated subcharts into charts/. Those at file:// paths need no copy."""
-    from chartproof.chart.dependencies import download_missing
-    from chartproof.cli.selection import select
-
     selection = select(charts, changed_since, jobs=1)
 
     # Download sequentially: charts can share a dependency, and Helm has only one cache.

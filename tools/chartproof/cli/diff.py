@@ -7,6 +7,9 @@ import typer
 
 from chartproof import progress
 from chartproof.cli.options import CaseNames, ChangedSince, Files, Jobs, PlainHttp, Sets
+lazy from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
+lazy from chartproof.diff import CaseSelection, compare_charts
+lazy from chartproof.diff.reference import Source, load_charts
 
 
 class Report(StrEnum):
@@ -72,10 +75,6 @@ def diff(
     An environment goes from its old values to its new values. In a values folder, the command fails
     if that upgrade would be refused, or would delete a PersistentVolumeClaim or a StatefulSet.
     """
-    from chartproof.cli.diff_run import diff_repository, is_one_pair, print_one
-    from chartproof.diff import CaseSelection, compare_charts
-    from chartproof.diff.reference import Source, load_charts
-
     references = references or []
     chosen = CaseSelection(cases or (), files or (), sets or ())
     if changed_since or not is_one_pair(references):

@@ -10,6 +10,11 @@ from chartproof.cli.options import ChangedSince, Charts, Jobs
 from chartproof.cli.request import Request, with_request_options
 from chartproof.errors import InputError, nearest
 from chartproof.terminal import echo
+lazy from chartproof.cli.lint_run import LintRun
+lazy from chartproof.cli.selection import require_rereadable, select
+lazy from chartproof.lint.explanations import EXPLAINED, explanation
+lazy from chartproof.lint.findings import Severity
+lazy from chartproof.lint.options import LintOptions
 
 _QUICK_NOTICE = (
     "--quick skipped generated cases, and the checks for unread values, immutable fields and long"
@@ -29,7 +34,6 @@ def explain(rule: str | None) -> None:
     """Print a rule's documentation and exit. Raises InputError for an unknown rule."""
     if rule is None:
         return
-    from chartproof.lint.explanations import EXPLAINED, explanation
 
     if rule not in EXPLAINED:
         near = nearest(rule, EXPLAINED)
@@ -97,11 +101,6 @@ def lint(
     Without --quick, --case or values, this checks the defaults, every case, and generated cases.
     It exits with 1 if it finds an error.
     """
-    from chartproof.cli.lint_run import LintRun
-    from chartproof.cli.selection import require_rereadable, select
-    from chartproof.lint.findings import Severity
-    from chartproof.lint.options import LintOptions
-
     has_all_cases = not (quick or request.has_values)
     if update_baseline and not has_all_cases:
         raise InputError(

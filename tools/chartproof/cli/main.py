@@ -1,10 +1,11 @@
 """Registers the commands and turns errors into exit codes.
 
-Each command imports the code that does its work only when it runs, to keep `--help` fast.
+Each command imports the code that does its work lazily, to keep `--help` fast.
 """
 
 import sys
 from typing import Annotated, Any
+lazy from importlib.metadata import version
 
 import typer
 from typer.core import TyperArgument, TyperCommand, TyperOption
@@ -19,6 +20,7 @@ from chartproof.cli.render import render
 from chartproof.cli.test import test
 from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import echo
+lazy from chartproof.chart.helm.helm_sdk import helm_version
 
 COMMANDS = (lint, test, coverage, diff, dependencies, render, package, publish)
 
@@ -59,10 +61,6 @@ for command in COMMANDS:
 
 def _print_version(is_requested: bool) -> None:
     if is_requested:
-        from importlib.metadata import version
-
-        from chartproof.chart.helm.helm_sdk import helm_version
-
         echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
         raise typer.Exit
 

@@ -8,6 +8,8 @@ import typer
 from chartproof.cli.options import ChartFolder
 from chartproof.errors import InputError
 from chartproof.terminal import echo
+lazy from chartproof.publish.package import SigningKey
+lazy from chartproof.publish.package import package as pack
 
 Destination = Annotated[
     Path, typer.Option("--destination", "-d", metavar="FOLDER", help="Where to write the archive.")
@@ -46,9 +48,6 @@ def package(
     passphrase_file: PassphraseFile = None,
 ) -> None:
     """Package a chart reproducibly: the same commit always gives the same archive."""
-    from chartproof.publish.package import SigningKey
-    from chartproof.publish.package import package as pack
-
     signing_key = None
     if sign and key and keyring:
         signing_key = SigningKey(key, keyring, passphrase_file)

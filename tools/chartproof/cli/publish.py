@@ -9,6 +9,8 @@ from chartproof import progress
 from chartproof.cli.options import PlainHttp
 from chartproof.errors import InputError
 from chartproof.terminal import echo
+lazy from chartproof.publish import folder, registry
+lazy from chartproof.publish.archives import read_archives
 
 Archives = Annotated[list[Path], typer.Argument(metavar="ARCHIVE...", help="Chart archives.")]
 To = Annotated[str, typer.Option("--to", metavar="TARGET", help="A folder, or oci://HOST/PATH.")]
@@ -31,9 +33,6 @@ def publish(
     A signature in ARCHIVE.prov goes along. A published version never changes: other content or
     another signer is an error. This is a dry run unless you pass --apply.
     """
-    from chartproof.publish import folder, registry
-    from chartproof.publish.archives import read_archives
-
     archives = read_archives(paths)
     if to.startswith("oci://"):
         if url is not None:

@@ -11,6 +11,8 @@ from chartproof.cli import options
 from chartproof.cli.request import Request, with_request_options
 from chartproof.errors import InputError
 from chartproof.terminal import find_workflow_command
+lazy from chartproof.chart.chart import Chart
+lazy from chartproof.chart.rendering.render import render as render_chart
 
 SkipSchema = Annotated[
     bool, typer.Option("--skip-schema-validation", help="Skip schema validation.")
@@ -22,9 +24,6 @@ def render(
     chart: options.Chart, request: Request, skip_schema_validation: SkipSchema = False
 ) -> None:
     """Print the manifests in install order, as `helm template` does."""
-    from chartproof.chart.chart import Chart
-    from chartproof.chart.rendering.render import render as render_chart
-
     case = request.case(chart)
     loaded = Chart.load(chart)
     if skip_schema_validation:

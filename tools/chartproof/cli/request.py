@@ -5,17 +5,18 @@ from dataclasses import dataclass, replace
 from functools import wraps
 from inspect import signature
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.cli import options
 from chartproof.errors import InputError
-
-if TYPE_CHECKING:
-    from chartproof.chart.config.cases import Case
-    from chartproof.chart.values import Override
+lazy from chartproof.chart.chart import check_chart_path
+lazy from chartproof.chart.config.cases import Case
+lazy from chartproof.chart.config.file import all_cases, base_case, check_files
+lazy from chartproof.chart.config.unittest_suites import find_case
+lazy from chartproof.chart.values import Override, parse_overrides
 
 CaseName = Annotated[
     str | None,
@@ -48,6 +49,10 @@ Namespace = Annotated[
 ]
 
 
+type _Overrides = Sequence[Override]
+"""An alias, because a dataclass evaluates its annotations, which would resolve the lazy import."""
+
+
 @dataclass(frozen=True)
 class Request:
     """The values and render options of the command line, which apply to any chart.
@@ -57,7 +62,7 @@ class Request:
 
     case_name: str | None
     files: Sequence[Path]
-    sets: Sequence[Override]
+    sets: _Overrides
     render_options: Mapping[str, Any]
 
     @property
@@ -67,10 +72,6 @@ class Request:
 
     def case(self, chart: Path) -> Case:
         """Return the case that the command line describes. Raises InputError."""
-        from chartproof.chart.chart import check_chart_path
-        from chartproof.chart.config.file import base_case, check_files
-        from chartproof.chart.config.unittest_suites import find_case
-
         check_chart_path(chart)
         if self.case_name:
             base = find_case(chart, self.case_name)
@@ -81,8 +82,6 @@ class Request:
 
     def cases(self, chart: Path) -> list[Case]:
         """Return the command line's case, or else all of the chart's cases. Raises InputError."""
-        from chartproof.chart.config.file import all_cases
-
         if not self.has_values:
             return [with_options(case, self.render_options) for case in all_cases(chart)]
 
@@ -112,8 +111,6 @@ def request(
     namespace: Namespace = None,
 ) -> Request:
     """Build a request from the command-line options."""
-    from chartproof.chart.values import parse_overrides
-
     apis = tuple(api for option in api_versions or () for api in option.split(","))
     render_options = {
         "release": release,

@@ -14,6 +14,8 @@ from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
 from chartproof.isolation import map_charts
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
+lazy from chartproof.lint.baseline import BASELINE_FILE
+lazy from chartproof.testing.snapshots.location import snapshot_folder
 
 
 @dataclass
@@ -110,8 +112,5 @@ def require_rereadable(files: Iterable[Path]) -> None:
 
 def _expected_results(chart: Path) -> Iterator[Path]:
     """Yield a chart's snapshot folder and lint baseline. A change to either selects the chart."""
-    from chartproof.lint.baseline import BASELINE_FILE
-    from chartproof.testing.snapshots.location import snapshot_folder
-
     yield snapshot_folder(chart, Path.cwd())
     yield Workspace(chart).repository_root(Path.cwd()) / BASELINE_FILE

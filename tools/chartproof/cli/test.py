@@ -11,6 +11,10 @@ import typer
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
 from chartproof.errors import VALUES_FOLDER_HINT, InputError
 from chartproof.terminal import echo, pluralize, sanitize
+lazy from chartproof.cli.selection import select
+lazy from chartproof.testing.snapshots.location import CHART
+lazy from chartproof.testing.snapshots.report import color_of, failures, summary
+lazy from chartproof.testing.snapshots.run import run
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
 Snapshots = Annotated[
@@ -35,11 +39,6 @@ def test(
     helm_options: HelmOptions = None,
 ) -> None:
     """Compare every case with its snapshots, as the pytest plugin does."""
-    from chartproof.cli.selection import select
-    from chartproof.testing.snapshots.location import CHART
-    from chartproof.testing.snapshots.report import failures, summary
-    from chartproof.testing.snapshots.run import run
-
     if helm_options:
         raise InputError(
             "`chartproof test` has no option -f, --values, --repo or --version."
@@ -74,8 +73,6 @@ def test(
 
 
 def _print_failure(chart: Path, cases: Sequence[str], lines: Iterable[str]) -> None:
-    from chartproof.testing.snapshots.report import color_of
-
     heading = f"FAILED {chart}, {pluralize(len(cases), 'case')}: {', '.join(cases)}"
     typer.secho(sanitize(heading), bold=True)
     for line in lines:

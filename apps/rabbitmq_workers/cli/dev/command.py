@@ -5,7 +5,6 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -19,6 +18,7 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import SECRETS_DIR, ConsumerSettings, load_settings
 from rabbitmq_workers.telemetry import logs
+lazy from rabbitmq_workers.cli.dev.watch import watch_files
 
 DEFAULTS = {
     "MQ_LOG_FORMAT": "human",
@@ -28,7 +28,6 @@ DEFAULTS = {
     # A .pyc file is validated by size and by mtime in seconds, so it can hide a quick second save.
     "PYTHONDONTWRITEBYTECODE": "1",
 }
-POLL_MS = 200
 
 
 def dev(arguments: argparse.Namespace) -> Exit:
@@ -131,7 +130,7 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
     worker: subprocess.Popen[bytes] | None = None
     has_started = False
     try:
-        for changed in _watch_files():
+        for changed in watch_files():
             if changed:
                 print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
 
@@ -145,24 +144,6 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
     finally:
         terminal.ignore_signals()  # A second Ctrl-C still reaches the worker, and ends it at once.
         _stop(worker)
-
-
-def _watch_files() -> Iterator[list[str]]:
-    """Yield the saved Python files below this folder, or an empty list every POLL_MS."""
-    import watchfiles  # Workers don't need it.
-
-    class OwnPythonFilter(watchfiles.PythonFilter):
-        # watchfiles skips a virtualenv only if it is named .venv.
-        ignore_dirs = (*watchfiles.PythonFilter.ignore_dirs, "site-packages")
-
-    for changes in watchfiles.watch(
-        Path.cwd(),
-        watch_filter=OwnPythonFilter(),
-        rust_timeout=POLL_MS,
-        yield_on_timeout=True,
-        ignore_permission_denied=True,
-    ):
-        yield sorted({os.path.relpath(file) for _, file in changes})
 
 
 def _stop(worker: subprocess.Popen[bytes] | None) -> None:

@@ -26,6 +26,7 @@ from rabbitmq_workers.cli.values.requirements import (
 )
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.loader import LIBRARIES
+lazy from rabbitmq_workers.cli.values import pyproject
 
 KIB = 1024
 MAX_CODE_BYTES = 248 * KIB
@@ -164,8 +165,6 @@ def collect(
 
 def _add_pyproject(bundle: Bundle, folder: Path) -> None:
     """Generate requirements.txt, unless the folder has its own. Raises ConfigError."""
-    from rabbitmq_workers.cli.values import pyproject  # Keeps start-up short.
-
     if REQUIREMENTS in bundle.files:
         # An unreadable pyproject.toml is no error when requirements.txt exists.
         with suppress(ConfigError):

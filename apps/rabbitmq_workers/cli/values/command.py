@@ -8,20 +8,20 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from rabbitmq_workers.cli.inspection import describe_missing, inspect_app, warn
-from rabbitmq_workers.cli.values import bundle
-from rabbitmq_workers.cli.values.generate import chart_values, dump
-from rabbitmq_workers.cli.values.requirements import (
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.lazy_imports import find_unimported
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.telemetry import logs
+lazy from rabbitmq_workers.cli.values import bundle
+lazy from rabbitmq_workers.cli.values.generate import chart_values, dump
+lazy from rabbitmq_workers.cli.values.requirements import (
     LOCK_FILES,
     PYPROJECT,
     REQUIREMENTS,
     is_dependency_list,
     lists_packages,
 )
-from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.lazy_imports import find_unimported
-from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.telemetry import logs
 
 OR_NO_CODE = "If a custom image already has the code, pass --no-code."
 

@@ -5,6 +5,8 @@ import sys
 from typing import Any
 from zlib import crc32
 
+lazy import yaml
+
 from rabbitmq_workers.app import App
 from rabbitmq_workers.consume.definitions import (
     gets_dead_letters,
@@ -115,7 +117,6 @@ def _slug(text: str) -> str:
 
 def dump(values: Values) -> str:
     """Return YAML from which Helm reads the same strings, with readable blocks where it can."""
-    import yaml  # Workers don't need it.
 
     class Dumper(yaml.SafeDumper):
         pass

@@ -25,6 +25,8 @@ from chartproof.chart.helm import render_limits, saved_archive, whole_numbers
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
+lazy from chartproof.chart.helm import private_repository
+lazy from chartproof.chart.helm.fake_api import looked_up_kinds, serving
 
 if TYPE_CHECKING:
     from helm_python import Chart, Config
@@ -217,8 +219,6 @@ def _check_utf8(text: str) -> None:
 @contextmanager
 def _fake_cluster(archive: bytes, values: str, options: RenderOptions) -> Iterator[Config]:
     """Yield the configuration for a fake cluster that contains `options.objects`."""
-    from chartproof.chart.helm.fake_api import looked_up_kinds, serving
-
     objects = [json.loads(text) for text in options.objects]
     kinds = looked_up_kinds([gzip.decompress(archive).decode(errors="replace"), values])
     with (
@@ -406,8 +406,6 @@ def pull(
     """
     is_registry = chart.startswith("oci://")
     if username is not None and not is_registry:
-        from chartproof.chart.helm import private_repository
-
         try:
             private_repository.pull(chart, destination, repo, version, (username, password or ""))
         except ChartproofError as error:
