@@ -89,6 +89,12 @@ def returns_the_rest():
     return ["three"]
 
 
+def returns_a_summary():
+    """Return what JSON can't hold, and a password."""
+    yield "one"
+    return {"rows": 1, ("from", Path("shop")): "postgres://shop:s3cret@db"}
+
+
 def breaks_after_two_hundred() -> Iterator[str]:
     """Fail in the middle."""
     for each in range(200):

@@ -91,6 +91,16 @@ def test_generator_that_returns_its_last_messages_fails(harness: WorkerHarness) 
     assert harness.broker.depth(harness.queue) == 2
 
 
+def test_summary_that_a_generator_returns_is_logged_and_not_published(harness):
+    producer = harness.start("produce", source="sources:returns_a_summary")
+
+    assert producer.exit_code() == 0
+    [line] = producer.find("source_returned", level="info")
+    assert "not published: {'rows': 1, " in line["detail"]
+    assert "s3cret" not in line["detail"]
+    assert harness.broker.depth(harness.queue) == 1
+
+
 def test_function_that_publishes_by_itself_succeeds_only_if_it_ends(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -88,14 +88,18 @@ def returning(result):
     return source
 
 
-@pytest.mark.parametrize("rest", [["last"], {"id": 2}, "last", Publishing("last"), iter(["last"])])
+@pytest.mark.parametrize(
+    "rest", [["last"], ("last",), b"last", Publishing("last"), iter(["last"]), sources.three()]
+)
 def test_generator_that_returns_messages_fails_the_test(rest):
     with MemoryBroker() as broker, pytest.raises(ConfigError, match="which was not published"):
         broker.produce(returning(rest), "orders")
 
 
-@pytest.mark.parametrize("result", [None, 0, 1200, 2.5, Decimal(3), True, [], ()])
-def test_generator_that_returns_a_number_or_nothing_publishes_only_what_it_yields(result):
+@pytest.mark.parametrize(
+    "result", [None, 0, 1200, 2.5, Decimal(3), True, [], (), "done", {"rows": 1}]
+)
+def test_generator_that_returns_a_summary_or_nothing_publishes_only_what_it_yields(result):
     with MemoryBroker() as broker:
         broker.produce(returning(result), "orders")
 
