@@ -159,6 +159,6 @@ def test_only_the_payloads_annotation_must_exist_at_run_time(
         broker.deliver("orders", [{"id": 7}])
 
     assert "booked Order(id=7) test-1" in capsys.readouterr().out
-    assert list(load_source("shop:feed")) == ["one"]
+    assert list(load_source("shop:feed")()) == ["one"]
     with pytest.raises(ConfigError, match=r"'amount' .* annotation Decimal, .* name 'Decimal' is"):
         MemoryBroker({"payments": shop.pay})

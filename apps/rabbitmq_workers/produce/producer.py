@@ -1,7 +1,6 @@
 """The producer's connection, which publishes a message until the broker takes it."""
 
 import logging
-from collections.abc import Iterable
 from time import monotonic
 
 from rabbitmq_workers.amqp.background import PublishingListener
@@ -10,9 +9,9 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.errors import UnroutableError
-from rabbitmq_workers.message import Body
 from rabbitmq_workers.produce.progress import Progress
 from rabbitmq_workers.produce.reader import SourceReader
+from rabbitmq_workers.produce.source import CheckedSource
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
@@ -27,7 +26,7 @@ class Producer(PublishingListener):
 
     def __init__(
         self,
-        source: Iterable[Body],
+        source: CheckedSource,
         settings: ProducerSettings,
         confirm_timeout: float,
         drain: Drain,

@@ -3,7 +3,8 @@
 import itertools
 import logging
 import secrets
-from collections.abc import Generator, Iterable
+from collections.abc import AsyncGenerator, Callable, Generator
+from contextlib import closing
 from math import inf
 from threading import Lock
 from time import monotonic, sleep
@@ -15,7 +16,9 @@ from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Body, Outgoing
+from rabbitmq_workers.produce.async_source import Publish, run_async_source
 from rabbitmq_workers.produce.rate import RateLimiter
+from rabbitmq_workers.produce.source import CheckedSource
 from rabbitmq_workers.publishing import Publisher, Route
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
@@ -28,7 +31,7 @@ class SourceReader:
 
     def __init__(
         self,
-        source: Iterable[Body],
+        source: CheckedSource,
         settings: ProducerSettings,
         sender: Sender,
         drain: Drain,
@@ -74,15 +77,21 @@ class SourceReader:
         """The number of the next message, counted from 1."""
         return self._publisher.number
 
-    def run(self) -> None:
+    def run(
+        self, run_async: Callable[[AsyncGenerator[Body], Publish], bool] = run_async_source
+    ) -> None:
         """Publish until the source ends, MQ_COUNT is reached, or a shutdown begins.
 
+        `run_async` provides the event loop of an async source.
         Raises BadMessageError, or whatever the source raises.
         """
         try:
-            self._publish_source()
-            if isinstance(self._source, Generator):
-                self._source.close()  # Run its `finally` blocks.
+            items = self._source()
+            if isinstance(items, AsyncGenerator):
+                has_ended = run_async(items, self._publish_item)
+            else:
+                has_ended = self._run_regular_source(items)
+            self.has_source_ended = has_ended and not self._drain.requested
         finally:
             self._has_returned = True
 
@@ -99,37 +108,39 @@ class SourceReader:
             return 0
         return (self._settings.count or inf) - self._taken
 
-    def _publish_source(self) -> None:
-        for item in self._source:
-            messages: list[Any] = item if isinstance(item, list) else [item]
-            with self._lock:
-                wanted = self._wanted
-                taken = messages[: int(min(wanted, len(messages)))]
-                self._taken += len(taken)
-            if not wanted:
-                return
+    def _run_regular_source(self, items: Generator[Body]) -> bool:
+        """Publish and close a source. Returns True if it has reached its end."""
+        with closing(items):
+            return all(self._publish_item(item) for item in items)
 
-            try:
-                self._publish(taken)
-            except BodyTypeError as error:
-                raise _explain_body_type(error.kind) from None
+    def _publish_item(self, item: Body) -> bool:
+        """Publish what the source has yielded. Returns True if the source should resume."""
+        messages: list[Any] = item if isinstance(item, list) else [item]
+        with self._lock:
+            wanted = self._wanted
+            taken = messages[: int(min(wanted, len(messages)))]
+            self._taken += len(taken)
+        if not wanted:
+            return False
 
-            if unsent := self.in_flight:
-                # Don't resume the source, or an outbox would mark these messages as sent.
-                detail = "These messages were not sent, because the producer stopped in an outage."
-                logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
-                self.has_unsent = True
-                return
+        try:
+            self._publish(taken)
+        except BodyTypeError as error:
+            raise _explain_body_type(error.kind) from None
 
-            # Resume the source after a fully published list, even the last one, so that an outbox
-            # can mark those rows as sent.
-            is_whole_list = isinstance(item, list) and len(taken) == len(item)
-            if not (self._wanted or is_whole_list):
-                return
-            if is_whole_list and taken:
-                self.list_confirmed_at = monotonic()
+        if unsent := self.in_flight:
+            # Don't resume the source, or an outbox would mark these messages as sent.
+            detail = "These messages were not sent, because the producer stopped in an outage."
+            logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
+            self.has_unsent = True
+            return False
 
-        self.has_source_ended = not self._drain.requested
+        # Resume the source after a fully published list, even the last one, so that an outbox
+        # can mark those rows as sent.
+        is_whole_list = isinstance(item, list) and len(taken) == len(item)
+        if is_whole_list and taken:
+            self.list_confirmed_at = monotonic()
+        return is_whole_list or bool(self._wanted)
 
     def _publish(self, messages: list[Body]) -> None:
         """Publish messages and wait for their confirms. Give up in a shutdown without a broker."""

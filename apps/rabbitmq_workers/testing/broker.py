@@ -248,7 +248,7 @@ class MemoryBroker:
         There is no rate limit. If the source raises an exception, so does this method.
 
         Args:
-            source: The generator function.
+            source: The generator function, which may be async.
             queue: The queue to publish to.
             count: Stop after this many messages, like `MQ_COUNT`. An endless source needs this.
 
@@ -273,14 +273,13 @@ class MemoryBroker:
             ```
         """
         self._require_running()
-        run_source(source, queue, count, self._capture, self._timeout)
+        self._run_source(source, queue, count)
         self.join()
 
     async def produce_async(self, source: Source, queue: str, *, count: int = 0) -> None:
         """Like `produce`, for use inside `async with`."""
         self._require_running()
-        run = partial(run_source, source, queue, count, self._capture, self._timeout)
-        await self._create_caller().run_async(run)
+        await self._create_caller().run_async(partial(self._run_source, source, queue, count))
         await self.join_async()
 
     def advance(self, time: Duration) -> None:
@@ -584,6 +583,11 @@ class MemoryBroker:
                 for consumer in self._consumers.values():
                     consumer.ready.clear()
                 raise
+
+    def _run_source(self, source: Source, queue: str, count: int) -> None:
+        run_source(
+            source, queue, count, sender=self._capture, loop=self._loop, timeout=self._timeout
+        )
 
     def _deliver(
         self, queue: str, bodies: list[Body], histories: list[MessageResult], caller: Caller

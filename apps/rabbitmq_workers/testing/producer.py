@@ -1,23 +1,33 @@
 """Runs a source in a test, with the reader of the real producer."""
 
-from collections.abc import Callable, Iterable
+import asyncio
+from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
+from contextvars import copy_context
+from functools import partial
 from math import inf
-from threading import Timer
+from threading import Event, Timer
 
 from rabbitmq_workers.amqp.publisher import Sender
-from rabbitmq_workers.consume.runners.timeouts import Deadline
+from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish_in_time
+from rabbitmq_workers.consume.runners.timeouts import CANCEL_SECONDS, Deadline, Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
+from rabbitmq_workers.message import Body
+from rabbitmq_workers.produce.async_source import Publish, read_async_source, run_on_loop
 from rabbitmq_workers.produce.reader import SourceReader
 from rabbitmq_workers.produce.source import open_source
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry.metrics import Status
+from rabbitmq_workers.testing.caller import BorrowedLoop, find_django_bridge, find_running_loop
 
-Source = Callable[[], Iterable[object]]
+Source = Callable[[], Iterable[object] | AsyncIterable[object]]
 
 
-def run_source(source: Source, queue: str, count: int, sender: Sender, timeout: float) -> None:
+def run_source(
+    source: Source, queue: str, count: int, *, sender: Sender, loop: EventLoop, timeout: float
+) -> None:
     """Publish a source in this thread. Raises TimeoutError if it still runs after `timeout`."""
     name = loader.name(source)
     settings = ProducerSettings(queue=queue, count=count, rate=0)
@@ -26,19 +36,55 @@ def run_source(source: Source, queue: str, count: int, sender: Sender, timeout: 
     reader = SourceReader(open_source(source, name), settings, sender, Drain(0), status)
 
     deadline = Deadline()
-    timer = Timer(timeout, deadline.enforce, [inf])
+    watch = Watch(timeout, name)
+    has_returned = Event()
+
+    def interrupt() -> None:
+        watch.cancel_task()
+        if not (watch.task and has_returned.wait(CANCEL_SECONDS)):
+            deadline.enforce(inf)
+
+    timer = Timer(timeout, interrupt)
 
     def run(reader: SourceReader) -> None:
         timer.start()
-        reader.run()
+        reader.run(partial(_run_async_source, loop, watch))
 
     try:
         deadline.limit(run, timeout)(reader)
-    except HandlerTimeout as interrupt:
+    except HandlerTimeout as error:
         raise TimeoutError(
             f"The source {name!r} didn't end within {timeout:g} s. If the source is endless, pass"
             " count to produce(), and make the source yield [] while it waits. Otherwise, pass a"
             " higher timeout to MemoryBroker."
-        ).with_traceback(interrupt.__traceback__) from None
+        ).with_traceback(error.__traceback__) from None
     finally:
         timer.cancel()
+        has_returned.set()
+
+
+def _run_async_source(
+    loop: EventLoop, watch: Watch, items: AsyncGenerator[Body], publish: Publish
+) -> bool:
+    """Run an async source where it shares the test's fixtures: on its loop, or in its thread."""
+    bridge = find_django_bridge(loop)
+    has_ended = False
+
+    def in_thread(work: Callable[[], bool]) -> Awaitable[bool]:
+        return bridge.sync_to_async(work)() if bridge else asyncio.to_thread(work)
+
+    async def read() -> None:
+        nonlocal has_ended
+        current_watch.set(watch)
+        has_ended = bool(await finish_in_time(read_async_source(items, publish, in_thread)))
+
+    if find_running_loop():  # An async test has called `produce`, which blocks the test's loop.
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(copy_context().run, asyncio.run, read()).result()
+    elif bridge:
+        bridge.async_to_sync(read)()
+    elif isinstance(loop, BorrowedLoop):
+        loop.run(read())
+    else:
+        run_on_loop(read())
+    return has_ended

@@ -93,7 +93,7 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[SessionListene
 def producer(connection: ConnectionSettings, queue: str) -> tuple[SessionListener, ProducerMetrics]:
     metrics = ProducerMetrics()
     settings = ProducerSettings(queue=queue)
-    return Producer(greetings(), settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
+    return Producer(greetings, settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
 
 
 class Footprint:

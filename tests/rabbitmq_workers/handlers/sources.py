@@ -3,7 +3,7 @@
 import os
 import signal
 import time
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import Iterator
 from itertools import count
 from pathlib import Path
 
@@ -47,9 +47,9 @@ def needy(start: int, table: str) -> Iterator[str]:
     yield f"{start}{table}"
 
 
-async def later() -> AsyncIterator[str]:
-    """An invalid source: it is async."""
-    yield "late"
+async def later() -> list[str]:
+    """An invalid source: it is async, but no generator."""
+    return ["late"]
 
 
 def text() -> str:
@@ -185,6 +185,6 @@ def returns_slowly() -> list[str]:
 
 
 def ends_at_a_signal() -> Iterator[str]:
-    """End before the main thread handles SIGINT, as if Ctrl-C had ended a subprocess."""
+    """End in the moment of a SIGINT, as if Ctrl-C had ended a subprocess."""
     yield "one"
     os.kill(os.getpid(), signal.SIGINT)

@@ -223,7 +223,7 @@ def test_unknown_source_exits_with_2(harness: WorkerHarness) -> None:
 
 
 def test_source_without_signature_is_called_without_arguments() -> None:
-    assert list(load_source("builtins:set")) == []
+    assert list(load_source("builtins:set")()) == []
 
 
 @pytest.mark.parametrize(
@@ -237,8 +237,8 @@ def test_source_without_signature_is_called_without_arguments() -> None:
         ),
         (
             "sources:later",
-            "The source (sources.py: async def later() -> AsyncIterator[str]:) is async."
-            " Write it as a regular function that yields messages.",
+            "The source (sources.py: async def later() -> list[str]:) is async, but has no yield."
+            " Use yield for each message.",
         ),
         (
             "sources:text",
@@ -261,7 +261,7 @@ def test_source_without_signature_is_called_without_arguments() -> None:
 )
 def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        list(load_source(spec))
+        list(load_source(spec)())
     assert with_source_line(caught.value) == f"Can't load MQ_SOURCE={spec}. {problem}"
 
 
