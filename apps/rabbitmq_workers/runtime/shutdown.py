@@ -1,14 +1,17 @@
 """Exit codes, draining on signals, and fork safety."""
 
+import atexit
 import os
 import signal
 import sys
 from contextlib import suppress
 from enum import IntEnum
 from functools import partial
+from math import inf
 from pathlib import Path
+from threading import Timer
 from time import monotonic
-from types import FrameType
+from typing import NoReturn
 
 from rabbitmq_workers.amqp.loop import release_sockets
 
@@ -39,6 +42,7 @@ HAND_OVER_SECONDS = 2.0
 """The last seconds of the grace period, in which unfinished messages go back to their queues."""
 HAND_OVER_SHARE = 0.25
 """The largest share of a short grace period that the hand-over may take."""
+EXIT_HANDLERS_SECONDS = 3.0
 
 
 _has_begun = False
@@ -84,7 +88,7 @@ class Drain:
     def listen(self) -> None:
         """Drain on SIGTERM or SIGINT. A second signal exits immediately."""
         for number in SIGNALS:
-            signal.signal(number, self._on_signal)
+            signal.signal(number, self.on_signal)
         guard_forks()
 
     @property
@@ -125,15 +129,31 @@ class Drain:
         if not self.requested:
             self._requested_at = monotonic()
 
-    def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
+    def note_signal(self) -> None:
+        """Start the grace period of a signal. Calling this again changes nothing."""
         # Only set flags: a signal can interrupt pika or a lock anywhere.
         if self._signalled_at is None:
             self._signalled_at = monotonic()
-        elif monotonic() >= self._signalled_at + DUPLICATE_SIGNAL_SECONDS:
+        self.request()
+
+    def on_signal(self, *_: object) -> None:
+        """Drain at the first signal, and exit at the second."""
+        if monotonic() >= (self._signalled_at or inf) + DUPLICATE_SIGNAL_SECONDS:
             end_children()
             os._exit(Exit.UNDRAINED)
+        self.note_signal()
 
-        self.request()
+
+def exit_from_thread(code: Exit) -> NoReturn:
+    """Exit without the main thread, which is stuck. Exit handlers still run, to flush telemetry."""
+    Timer(EXIT_HANDLERS_SECONDS, os._exit, [code]).start()
+    try:
+        if code is Exit.UNDRAINED:
+            end_children()
+        atexit._run_exitfuncs()  # noqa: SLF001 (there is no public way)
+        sys.stdout.flush()
+    finally:
+        os._exit(code)
 
 
 def end_children() -> None:
