@@ -20,6 +20,7 @@ from tests.support.worker_process import WorkerProcess
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.timeout(900)]
 
 MESSAGES = 3
+NO_DEAD_LETTERS = {"type": "classic", "deadLetter": {"enabled": False}}
 HANDLER = '''
 import os, random, time
 from rabbitmq_workers import Message, publish
@@ -93,13 +94,18 @@ def test_none_of_twelve_waits_ends_early(deployment, tmp_path, kind):
     assert deployment.pod.run("wait-empty")[0] == 0
 
 
-@pytest.mark.parametrize("start_broker", [Broker, OldBroker])
+class BrokerWithoutStatistics(Broker):
+    def _configuration(self):
+        return f"{super()._configuration()}management_agent.disable_metrics_collector = true\n"
+
+
+@pytest.mark.parametrize("start_broker", [Broker, OldBroker, BrokerWithoutStatistics])
 def test_wait_on_a_shared_broker_ignores_other_queues(chart, tmp_path, start_broker):
     with start_broker() as broker:
         add_deployer(broker, "guest:guest", "/")
         shop = Service(chart, broker, "/", "shop")
         with closing(shop.pod):
-            shop.upgrade(consuming(*stages("run")))
+            shop.upgrade(consuming(*stages("run"), "dropping", dropping=NO_DEAD_LETTERS))
             broker.declare("foreign")
             with broker.channel() as channel:
                 channel.basic_publish("", "foreign", b"")

@@ -59,11 +59,10 @@ class Backlog:
 
     def dead_letter_queues(self, key: Key) -> list[Key]:
         """Return the queues to which a queue sends its dead letters."""
-        queue = self.queues[key]
-        # Without statistics, the broker may not show a queue's policy.
-        if queue.ready is None and not queue.has_dead_letter_exchange:
+        targets = self.queues[key].dead_letter_targets
+        if targets is None:
             raise UnknownCountError(f"{key} has no statistics yet")
-        return self._existing(key.vhost, queue.dead_letter_targets)
+        return self._existing(key.vhost, targets)
 
     def count_dead_letters(self, keys: Sequence[Key]) -> dict[Key, int]:
         """Count the messages in each dead-letter queue of these queues."""

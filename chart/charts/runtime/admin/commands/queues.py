@@ -51,8 +51,8 @@ class Queue:
     replicas_online: int
     dead_letter_queues: tuple[str, ...] = ()
     """The queues that hold the `dead` messages."""
-    dead_letter_targets: tuple[str, ...] = ()
-    """The queues that it dead-letters to, including the empty ones."""
+    dead_letter_targets: tuple[str, ...] | None = ()
+    """The queues that it dead-letters to, even empty ones. None while its policy is unknown."""
     delays_for: str = ""
     """For a delay queue, the queue that it serves, whose `delayed` includes these messages."""
     expires: bool = False
@@ -189,7 +189,7 @@ def _parse_queue(row: Body, rows: Mapping[Name, Body], routes: Routes, sources: 
         replicas=replicas,
         replicas_online=len(row["online"]) if "online" in row else replicas,
         dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
-        dead_letter_targets=tuple(dead_letters),
+        dead_letter_targets=tuple(dead_letters) if "effective_policy_definition" in row else None,
         delays_for=target if (vhost, target) in rows else "",
         expires="expires" in policy,
         max_length=policy.get("max-length"),
