@@ -170,6 +170,8 @@ def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_
     broker = client.broker()
     assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
     assert batches.runs(client) == ["import-1"]
+    code, output = client.in_reconciler("-m", "admin", "wait-empty", "rows", "--timeout=0")
+    assert (code, "Messages may still be unhandled" in output) == (1, True), output
     assert batches.take_ids(client) == {"first": 2, "last": 1}
 
 
