@@ -121,7 +121,7 @@ def booked(user: Reader) -> list[tuple[int, int]]:
 
 
 def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user: Reader) -> None:
-    check_out(user.folder / "old")
+    user.target.cluster.load([old_python_image(check_out(user.folder / "old"))])
     client = ReleaseClient(user.target)
     source = "def rows():\n    yield list(range(100))\n"
     values = {
@@ -141,10 +141,15 @@ def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user:
     assert batches.runs(client, "producer") == []
     assert count_messages(user, "rows") == 100
 
-    batches.start_run(client, "import-1", "producer")
+    # As the changelog warns, a revision that has the Job runs it again.
+    user.run("helm rollback own --wait --wait-for-jobs --timeout 10m")
     wait_for(lambda: count_messages(user, "rows") == 200)
 
-    # As the changelog warns, the old revision brings its Job back.
-    user.run("helm rollback own --wait --wait-for-jobs --timeout 10m")
+    # So the changelog turns the Job off first, which leaves a revision to go back to.
+    user.run(f"{upgrade} old/chart --set producer.enabled=false")
+    user.run(f"{upgrade} ./chart --set producer.kind=CronJob")
+    batches.start_run(client, "import-1", "producer")
     wait_for(lambda: count_messages(user, "rows") == 300)
-    assert "import-1" not in batches.runs(client, "producer")
+    user.run("helm rollback own --wait --wait-for-jobs --timeout 10m")
+    wait_for(lambda: batches.runs(client, "producer") == [])
+    assert count_messages(user, "rows") == 300
