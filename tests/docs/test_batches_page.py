@@ -116,3 +116,22 @@ def test_outbox_marks_only_confirmed_rows_and_waits_for_more(
 
     assert producer.stop() == 0
     assert harness.broker.depth(harness.queue) == 504  # Row 501 was published twice.
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.usefixtures("shop")
+def test_source_that_publishes_to_an_exchange_succeeds_only_if_a_queue_is_bound(harness):
+    recipe = Path("events.py")
+    recipe.write_text(recipe.read_text().replace('"shop"', repr(harness.queue)))
+
+    with harness.broker.channel() as channel:
+        channel.exchange_declare(harness.queue, "topic", auto_delete=True)
+    assert harness.start("produce", source="events:orders").exit_code() == 1
+
+    with harness.broker.channel() as channel:
+        channel.queue_bind(harness.queue, harness.queue, "order.*")
+    producer = harness.start("produce", source="events:orders", rate=1)
+
+    assert producer.exit_code() == 0
+    assert producer.find("ended", confirmed=ROWS, source_ended=True)
+    assert harness.broker.depth(harness.queue) == ROWS
