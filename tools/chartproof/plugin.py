@@ -18,7 +18,6 @@ from chartproof.testing.snapshots import settings
 if TYPE_CHECKING:
     from chartproof.chart.chart import Chart
     from chartproof.chart.rendering.release import Release
-    from chartproof.testing.snapshots.collect import CaseFile
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -68,7 +67,7 @@ def pytest_collect_directory(path: Path, parent: pytest.Collector) -> pytest.Dir
 
 
 @pytest.hookimpl(trylast=True)
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile | None:
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     """Collect a configured chart's cases outside ci/."""
     chart = file_path.parent
     if file_path.name not in settings.CASE_FILES or chart not in settings.charts(parent.config):

@@ -1,10 +1,12 @@
 """The pytest plugin, run in a project that uses it."""
 
+import inspect
 import shutil
 from pathlib import Path
 
 import pytest
 
+from chartproof import plugin
 from tests.support.project import SNAPSHOTS, approve, make_project, node_ids, write
 
 pytestmark = pytest.mark.usefixtures("project")
@@ -114,6 +116,12 @@ def pytest_terminal_summary(terminalreporter):
     )
     result = pytester.runpytest_subprocess("--collect-only", "-q")
     result.stdout.fnmatch_lines(["chart/ci/ha-values.yaml::snapshot", "helm loaded: False"])
+
+
+def test_hooks_have_annotations_that_can_be_evaluated() -> None:
+    """pluggy 1.6 evaluates them, so an undefined name would stop every run of pytest."""
+    hooks = [hook for name, hook in vars(plugin).items() if name.startswith("pytest_")]
+    assert [inspect.signature(hook) for hook in hooks]
 
 
 # Settings and fixtures
