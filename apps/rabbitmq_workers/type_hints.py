@@ -191,9 +191,8 @@ def _bind_model(model: Any, bindings: Bindings) -> Any:
 
 @lru_cache(maxsize=1024)
 def _read_fields(record: Any) -> dict[Any, Any]:
-    with suppress(
-        NameError, ImportError
-    ):  # Pydantic also finds names that are local to a function.
+    # Pydantic also finds names that are local to a function.
+    with suppress(NameError, ImportError):
         fields: dict[Any, Any] = (
             {name: field.rebuild_annotation() for name, field in record.model_fields.items()}
             if is_model(record)
