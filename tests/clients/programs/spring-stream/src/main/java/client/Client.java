@@ -13,12 +13,12 @@ public class Client {
   }
 
   @Bean
-  Consumer<String> handle() {
-    return body -> System.out.println("handled " + Integer.parseInt(body));
+  Consumer<byte[]> handle() {
+    return body -> System.out.println("handled " + Integer.parseInt(new String(body)));
   }
 
   @Bean
-  Consumer<String> hear() {
-    return body -> System.out.println("heard " + body);
+  Consumer<byte[]> hear() {
+    return body -> System.out.println("heard " + new String(body));
   }
 }
