@@ -37,7 +37,10 @@ class ReservedSignals:
         for number in SIGNALS:
             self._set_handler(number, lambda *_: drain.note_signal())
 
-        if hasattr(os, "register_at_fork"):
+        if os.name == "posix":
+            # The source's C code, such as a database driver, may fail if a signal interrupts it.
+            for number in SIGNALS:
+                signal.siginterrupt(number, False)
             os.register_at_fork(after_in_child=lambda: self._set_wakeup_fd(-1))
         guard_forks()
 

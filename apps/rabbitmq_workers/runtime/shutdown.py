@@ -83,7 +83,10 @@ class Drain:
     def __init__(self, grace: float, after: float | None = None) -> None:
         self._grace = grace
         self._requested_at = None if after is None else monotonic() + after
-        self._signalled_at: float | None = None
+        self._first_signal_at = inf
+        """When `on_signal` was first called, which may be long after `note_signal`."""
+        self.was_signalled = False
+        """True if a signal has asked the process to end."""
 
     def listen(self) -> None:
         """Drain on SIGTERM or SIGINT. A second signal exits immediately."""
@@ -95,11 +98,6 @@ class Drain:
     def requested(self) -> bool:
         """True once the worker should stop taking messages."""
         return self._requested_at is not None and monotonic() >= self._requested_at
-
-    @property
-    def was_signalled(self) -> bool:
-        """True if a signal has asked the process to end."""
-        return self._signalled_at is not None
 
     @property
     def is_about_to_expire(self) -> bool:
@@ -132,13 +130,14 @@ class Drain:
     def note_signal(self) -> None:
         """Start the grace period of a signal. Calling this again changes nothing."""
         # Only set flags: a signal can interrupt pika or a lock anywhere.
-        if self._signalled_at is None:
-            self._signalled_at = monotonic()
+        self.was_signalled = True
         self.request()
 
     def on_signal(self, *_: object) -> None:
         """Drain at the first signal, and exit at the second."""
-        if monotonic() >= (self._signalled_at or inf) + DUPLICATE_SIGNAL_SECONDS:
+        now = monotonic()
+        self._first_signal_at = min(self._first_signal_at, now)
+        if now >= self._first_signal_at + DUPLICATE_SIGNAL_SECONDS:
             end_children()
             os._exit(Exit.UNDRAINED)
         self.note_signal()

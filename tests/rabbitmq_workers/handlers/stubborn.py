@@ -8,9 +8,10 @@ import os
 import signal
 import socket
 import subprocess
+import sys
 import time
 from signal import signal as install
-from threading import Event
+from threading import Event, Thread
 
 from rabbitmq_workers import is_shutting_down
 
@@ -122,3 +123,30 @@ def terminates_its_children():
     child.terminate()
     child.join()
     yield str(child.exitcode)
+
+
+def records_with_the_gil():
+    """Hold the GIL right after the signal, so that other threads learn of the signal late."""
+    yield ["one"]
+    announce()
+    sys.setswitchinterval(1)
+    while not is_shutting_down():
+        pass
+    ctypes.PyDLL(None).sleep(2)
+    yield []
+
+
+def records_with_a_driver():
+    """Wait for an answer in C code that doesn't repeat an interrupted system call."""
+    yield ["one"]
+    reader, writer = os.pipe()
+
+    def answer():
+        while not is_shutting_down():
+            time.sleep(0.01)
+        os.write(writer, b"x")
+
+    Thread(target=answer).start()
+    announce()
+    assert ctypes.CDLL(None).read(reader, ctypes.create_string_buffer(1), 1) == 1
+    yield []

@@ -51,8 +51,9 @@ def test_source_that_blocks_or_handles_signals_is_stopped_with_4(harness, source
 
 
 @pytest.mark.slow
-def test_signal_during_c_code_counts_once(harness):
-    producer = harness.start("produce", source="stubborn:records_in_c", hint_kind="Deployment")
+@pytest.mark.parametrize("source", ["in_c", "with_the_gil", "with_a_driver"])
+def test_one_signal_lets_c_code_record_the_last_list(harness, source):
+    producer = harness.start("produce", source=f"stubborn:records_{source}", hint_kind="Deployment")
     producer.wait_for("waiting")
 
     assert producer.stop() == 0
