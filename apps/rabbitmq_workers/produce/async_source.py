@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import aclosing, suppress
+from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
 
@@ -40,7 +40,7 @@ async def read_async_source(
     items: AsyncGenerator[Body], publish: Publish, in_thread: InThread
 ) -> bool:
     """Publish and close a source. Returns True if it has reached its end."""
-    async with aclosing(items):
+    try:
         step = anext(items)
         while True:
             try:
@@ -53,6 +53,9 @@ async def read_async_source(
             if not publishing.result():
                 return False
             step = items.athrow(cancellation) if cancellation else anext(items)
+    finally:
+        with suppress(GeneratorExit):  # AnyIO's task group wraps it in an exception group.
+            await items.aclose()
 
 
 async def _wait_despite_cancellation(future: asyncio.Future[bool]) -> BaseException | None:

@@ -5,6 +5,8 @@ import os
 from itertools import count
 from pathlib import Path
 
+import anyio
+
 
 def note(text):
     Path(os.environ["TRIAL_NOTED"]).write_text(text)
@@ -23,6 +25,12 @@ async def outbox():
     finally:
         await asyncio.sleep(0)
         note(f"{marked} closed")
+
+
+async def in_anyio_group():
+    async with anyio.create_task_group():
+        while True:
+            yield "one"
 
 
 async def keeps_alive():

@@ -20,6 +20,12 @@ def test_source_continues_after_its_last_whole_list_and_is_closed(harness, noted
     assert noted.read_text() == marked
 
 
+def test_closing_a_source_inside_an_anyio_task_group_is_no_failure(harness):
+    producer = harness.start("produce", source="async_sources:in_anyio_group", count=2)
+
+    assert producer.exit_code() == 0, producer.lines
+
+
 def test_stopped_source_records_all_that_it_has_published(harness, noted):
     producer = harness.start("produce", source="async_sources:outbox")
     producer.until(lambda: noted.exists() or producer.ended, "first list")
