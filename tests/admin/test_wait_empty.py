@@ -27,6 +27,8 @@ QUEUES = {
     "stuck": {"deadLetter": {"exchange": "nowhere"}},
     "failing": {},
     "dropping": {"deadLetter": {"enabled": False}},
+    "looping": {"deadLetter": {"exchange": "failures", "routingKey": "looping"}},
+    "looping.retry": {"bindings": {"failures": ["looping"]}},
     "orders": {"deadLetter": {"exchange": "failures", "routingKey": "orders"}},
     "mails": {"deadLetter": {"exchange": "failures", "routingKey": "mails"}},
     "failed-orders": {"bindings": {"forwarded": ["any"]}},
@@ -54,6 +56,8 @@ HANDLED = {
     "failing": (1, "dead letters: 1. To list them by cause: workers dead list failing\n"),
     "failing --allow-dead-letters=1": (0, "No message is left in failing. Dead letters: 1.\n"),
     "failing orders --allow-dead-letters=1": (1, "(dead letters: 2, allowed: 1)"),
+    "looping": (0, "not checked: whether messages of queue looping have failed"),
+    "foreign": (1, "dead letters: 1. To list them by cause: workers dead list foreign\n"),
     "orders": (1, "workers dead list failed-orders --exact\n"),
     "mails": (0, "No message is left in mails. Dead letters: 0.\n"),
     "dropping": (0, "not checked: whether messages of queue dropping have failed"),
@@ -73,7 +77,10 @@ def test_only_queues_without_unhandled_or_failed_messages_pass(deployment, add_s
         channel = connection.channel()
         channel.confirm_delivery()
         channel.exchange_bind("forwarded", "failures", "orders")
-        for queue in [*waiting, *failing, "held", "requeued"]:
+        # A worker publishes to NAME.dead by itself if its queue has no dead-letter route.
+        for queue in ["foreign", "foreign.dead"]:
+            channel.queue_declare(queue, durable=True)
+        for queue in [*waiting, *failing, "held", "requeued", "foreign.dead"]:
             channel.basic_publish("", queue, b"", mandatory=True)
         for queue in failing:
             channel.basic_reject(channel.basic_get(queue)[0].delivery_tag, requeue=False)

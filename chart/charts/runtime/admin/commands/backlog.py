@@ -58,11 +58,14 @@ class Backlog:
         return count
 
     def dead_letter_queues(self, key: Key) -> list[Key]:
-        """Return the queues to which a queue sends its dead letters."""
+        """Return the queues that keep a queue's dead letters."""
         targets = self.queues[key].dead_letter_targets
         if targets is None:
             raise UnknownCountError(f"{key} has no statistics yet")
-        return self._existing(key.vhost, targets)
+
+        # A worker may publish to NAME.dead without a route. NAME.retry gives its messages back.
+        names = {*targets, f"{key.name}.dead"} - {f"{key.name}.retry"}
+        return self._existing(key.vhost, sorted(names))
 
     def count_dead_letters(self, keys: Sequence[Key]) -> dict[Key, int]:
         """Count the messages in each dead-letter queue of these queues."""
