@@ -54,7 +54,8 @@ def install_lowest(project: Path, folder: Path) -> Path:
     Other packages keep their versions from constraints.lock where possible.
     """
     pins = Path(shutil.copy(CONSTRAINTS, folder / "pins.txt"))
-    compile_requirements("\n".join([*lowest_versions(project), *needed_by_tests()]), "-o", pins)
+    wanted = "\n".join([*lowest_versions(project), *needed_by_tests()])
+    compile_requirements(wanted, "-o", pins, "--only-binary=:all:")
 
     venv = folder / "venv"
     run([UV.path(), "venv", "--python", sys.executable, venv])
