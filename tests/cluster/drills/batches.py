@@ -294,6 +294,8 @@ def test_schedule_that_is_added_later_makes_up_only_for_the_last_hour(user: Read
         client.kubectl("patch", cron_job, "--subresource=status", f"--patch={status}")
 
     deploy({key: batch | {"schedule": f"{at.minute} {at.hour} * * *"} for key, at in late.items()})
+    # Kubernetes looks for such runs at a CronJob's next change.
+    client.kubectl("annotate", "cronjobs", "--all", "example.com/changed=now")
 
     wait_for(lambda: bool(batches.runs(client, "recent")))
     assert batches.runs(client, "old") == []

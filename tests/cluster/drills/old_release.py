@@ -123,7 +123,7 @@ def booked(user: Reader) -> list[tuple[int, int]]:
 def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user: Reader) -> None:
     user.target.cluster.load([old_python_image(check_out(user.folder / "old"))])
     client = ReleaseClient(user.target)
-    source = "def rows():\n    yield list(range(100))\n"
+    source = "def rows():\n    yield ['row'] * 100\n"
     values = {
         "workerDefaults": {"code": {"files": {"shop.py": source}}},
         "producer": {"kind": "Job", "source": "shop:rows", "queue": "rows", "rate": 0},
