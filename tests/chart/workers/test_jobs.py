@@ -81,7 +81,7 @@ def test_kind_job_is_refused_with_the_upgrade_step(render: Render, section: str)
     [error] = refusals(render, merge(values, {section: {"kind": "Job"}}))
 
     assert error.startswith("producer.kind is Job")
-    assert re.search(f"running Job finish.* to CronJob.*--from=cronjob/{NAME}", error)
+    assert re.search(f"Job finish.*enabled to false.* to CronJob.*--from=cronjob/{NAME}", error)
 
 
 def test_worker_that_is_off_may_keep_kind_job(render: Render) -> None:
