@@ -115,18 +115,18 @@ class QueueOptions(ConsumerOptions, total=False):
     """The routing key of dead letters. Without an exchange, this is the queue that gets them."""
 
     dead_letters: Literal["worker", "broker", "off"]
-    """What happens to a message whose dead letter the worker can't publish, for example because
-    QUEUE.dead doesn't exist. By default (worker), the worker keeps the message and tries it again
-    every ten minutes. With broker or off, the worker rejects the message. Use broker if a policy
-    gives the queue a dead-letter exchange, and off to drop the message."""
+    """Who provides the place for dead letters. By default (worker), the worker declares QUEUE.dead
+    if the queue has no such place, and exits if it may not. With broker or off, the worker declares
+    nothing, and rejects a message whose dead letter it can't publish. Use broker if a policy gives
+    the queue a dead-letter exchange, and off to drop the message."""
 
     hint_dead_letters: Annotated[str, Field(default="")]
-    """What the chart has asked the broker for: broker if the queue dead-letters, or else off."""
+    """What the chart has asked the broker for: policy if the queue dead-letters, or else off."""
 
     inspect_queue: Annotated[bool, Field(default=True)]
-    """If true, warn at the start when the queue would drop messages, and find the queue's own
-    dead-letter exchange. The broker logs this check as an error, so the chart turns the check off
-    for the queues that it manages."""
+    """If true, read the queue's arguments at the start, and make sure that failed messages have
+    somewhere to go. The broker logs this check as errors, so the chart turns the check off for the
+    queues that it manages."""
 
 
 def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:

@@ -37,7 +37,7 @@ from rabbitmq_workers.testing.capture import Capture, as_message, as_received
 from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 
 TAG = "consumer"
-WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "batch_wait": 0.1}
+WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "batch_wait": 0.1, "inspect_queue": False}
 TIMEOUT = 30.0
 """Seconds without progress after which `consume` raises TimeoutError."""
 
@@ -73,9 +73,6 @@ class FakeSession(Session):
         """Finish, or lose the connection if there is a failure."""
         self.lost = failure is not None
         self.finished = not self.lost
-
-    def open_channel(self, _on_open: object) -> None:
-        """Skip the queue inspection."""
 
     @property
     def frame_max(self) -> int:

@@ -143,7 +143,7 @@ def test_dead_letter_neither_expires_nor_reaches_cc_again(harness: WorkerHarness
     assert "CC" not in properties.headers
 
 
-@pytest.mark.parametrize(("padding", "annotated"), [(126_000, True), (129_000, False)])
+@pytest.mark.parametrize(("padding", "annotated"), [(126_000, True), (130_800, False)])
 def test_huge_error_is_cut_to_fit_the_frame(
     harness: WorkerHarness, padding: int, annotated: bool
 ) -> None:

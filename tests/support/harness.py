@@ -32,7 +32,6 @@ class WorkerHarness:
     """The path of the workers' network namespace, if it differs from the test's."""
     delivery_limit: int = DELIVERY_LIMIT
     _started: list[WorkerProcess] = field(default_factory=list)
-    _delay_queues: list[str] = field(default_factory=list)
 
     @property
     def dead(self) -> str:
@@ -60,7 +59,6 @@ class WorkerHarness:
         """Declare the queue's delay queues, which only a backoff or a delay above 0 needs."""
         for name, arguments in delay_queues(self.queue).items():
             self.broker.declare(name, **arguments)
-            self._delay_queues.append(name)
 
     def delayed(self, suffix: str) -> int:
         """Return how many messages wait in one delay queue, such as `5s`."""
@@ -139,5 +137,6 @@ class WorkerHarness:
         """Stop all workers and delete the queues."""
         for running in self._started:
             running.end()
-        for queue in (self.queue, self.dead, *self._delay_queues):
-            self.broker.delete(queue)
+        with self.broker.channel() as channel:
+            for queue in (self.queue, self.dead, *delay_queues(self.queue)):
+                channel.queue_delete(queue)

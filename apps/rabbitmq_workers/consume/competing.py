@@ -96,9 +96,14 @@ class CompetingConsumer(Consumer):
 
     @property
     def _may_resume(self) -> bool:
-        if self._subscription.is_cancelling or self._is_isolating:
+        if self._subscription.is_cancelling or self._is_isolating or self._is_inspecting:
             return False
         return self._prefetch.has_room
+
+    @property
+    def _is_held_up(self) -> bool:
+        is_out_of_room = not (self._subscription.is_active or self._prefetch.has_room)
+        return self.scheduler.is_full or (is_out_of_room and not self._runner.in_flight)
 
     def _free_prefetch(self, session: Session) -> None:
         """Get more deliveries if messages that wait in this worker have used up the prefetch.

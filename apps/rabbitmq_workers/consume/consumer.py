@@ -2,11 +2,13 @@
 
 import logging
 from abc import ABC, abstractmethod
+from functools import partial
 from time import monotonic, time
 from typing import Any, ClassVar
 
 from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.amqp.requests import ask
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
@@ -42,6 +44,13 @@ OVERLAP_WAIT_SECONDS = 5.0
 CANCELLED = (
     "The broker ended the subscription. Either the queue was deleted, or a message was held for"
     " longer than the queue's consumer timeout."
+)
+HELD_UP_SECONDS = 2.0
+"""How long the messages that wait in a worker may stop it, before the worker says so."""
+HELD_UP = (
+    "The worker takes no more messages, because the broker hasn't accepted the retries or dead"
+    " letters of {count} that it holds. Check the broker for a memory or disk alarm, and that the"
+    " queue has the delay queues that `workers definitions` prints."
 )
 
 
@@ -80,9 +89,9 @@ class Consumer(SessionListener, ABC):
         self.scheduler = RetryScheduler(
             self.queue, self._acks, sender, self.keeps_order, self._runs_may_overlap
         )
-        self._inspection = Inspection(runner.spec)
+        self._inspection = Inspection(settings.handler, runner.spec)
         self._failures = FailurePath(
-            settings.handler, runner, self.scheduler, self._inspection, self._acks, sender, metrics
+            runner, self.scheduler, self._inspection, self._acks, sender, metrics
         )
         self._backlog = Backlog(options["batch"], options["batch_wait"])
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
@@ -91,6 +100,9 @@ class Consumer(SessionListener, ABC):
 
         self._handled = 0
         self._draining = False
+        self._is_inspecting = False
+        self._flowed_at = monotonic()
+        """When the messages that wait in the worker last left room for others."""
         self._has_handed_over = False
         self._timer_is_set = False
 
@@ -108,7 +120,7 @@ class Consumer(SessionListener, ABC):
             return
 
         message = Message.delivered(method, properties, body)
-        attempt = self.scheduler.find_attempt(message)
+        attempt = self.scheduler.find_attempt(message, self._failures.count_earlier_attempts)
         message.attempt = attempt.number
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
@@ -240,7 +252,7 @@ class Consumer(SessionListener, ABC):
         return self._runner.in_flight + self._failures.in_flight
 
     def begin(self, session: Session) -> None:
-        """Subscribe, unless draining."""
+        """Inspect the queue and subscribe, unless draining."""
         self._acks.begin(session)
         if self._draining:
             session.ready = True
@@ -248,8 +260,15 @@ class Consumer(SessionListener, ABC):
 
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
         session.channel.add_on_close_callback(self._on_channel_closed)
-        self._inspection.begin(session)
-        self._subscribe(session)
+        self._is_inspecting = True
+        ask(session, self._inspection.check(session), partial(self._on_inspected, session))
+
+    def _on_inspected(self, session: Session, failure: ConnectionFailure | None) -> None:
+        self._is_inspecting = False
+        if failure:
+            session.close(failure)
+        elif not self._draining:
+            self._subscribe(session)
 
     def tick(self) -> None:
         """Enforce timeouts, flush acks, and end a drain once everything is settled."""
@@ -264,6 +283,7 @@ class Consumer(SessionListener, ABC):
         self._acks.flush()
 
         self._note_activity()
+        self._report_hold_up()
 
         if self._draining:
             self._requeue(self.scheduler.release())
@@ -327,6 +347,17 @@ class Consumer(SessionListener, ABC):
         has_work = self.in_flight or self._backlog or self.scheduler.held
         is_idle = self._subscription.is_active and not has_work
         self._stop_condition.note_activity(self._acks.answered_at if is_idle else monotonic())
+
+    def _report_hold_up(self) -> None:
+        """Log an error and fail the readiness check while waiting messages stop this worker."""
+        status = self._metrics.status
+        if not (self.scheduler.held and self._is_held_up):
+            self._flowed_at = monotonic()
+            status.not_ready_reason = None
+        elif monotonic() - self._flowed_at > HELD_UP_SECONDS and not status.not_ready_reason:
+            status.not_ready_reason = "held up by messages that wait in the worker"
+            detail = HELD_UP.format(count=self.scheduler.held)
+            logs.event("held_up", logging.ERROR, queue=self.queue, detail=detail)
 
     def _wake(self) -> None:
         """Schedule `_collect`. Runs in a handler's thread."""
@@ -437,7 +468,13 @@ class Consumer(SessionListener, ABC):
             self._collect()
             self._acks.flush()
             self._failures.record_consumer_timeout(self._runner.deliveries)
+            self._inspection.is_done = False  # Another queue may take this one's name.
             session.close(ConnectionFailure("cancelled", CANCELLED))
+
+    @property
+    @abstractmethod
+    def _is_held_up(self) -> bool:
+        """True if the messages that the scheduler holds keep others from being delivered."""
 
     @abstractmethod
     def _subscribe(self, session: Session) -> None:

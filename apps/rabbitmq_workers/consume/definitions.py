@@ -98,17 +98,22 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
     found["policies"].append(_policy(queue, policy))
 
 
+def dead_letter_arguments(version: Version) -> Entry:
+    """Return the arguments of a dead-letter queue.
+
+    Dead letters keep their delivery count, so any limit would drop them. RabbitMQ 3 has no limit by
+    default, and takes -1 literally.
+    """
+    return {"x-queue-type": "quorum"} | ({"x-delivery-limit": -1} if version >= (4, 0) else {})
+
+
 def _add_dead_letter_queue(found: Definitions, name: str, version: Version) -> None:
-    # Dead letters keep their delivery count, so any limit would drop them. RabbitMQ 3 has no
-    # limit by default, and takes -1 literally.
-    arguments: Entry = {"x-queue-type": "quorum"}
     if version >= (4, 0):
-        arguments["x-delivery-limit"] = -1
         found["policies"].append(_policy(name, {"delivery-limit": -1}))
     else:
         found["policies"].append(_policy(name, {"overflow": "reject-publish"}))
 
-    found["queues"].append(_queue(name, arguments))
+    found["queues"].append(_queue(name, dead_letter_arguments(version)))
     found["exchanges"].append(_exchange(name, "fanout"))
     found["bindings"].append(_binding(name, "", name))
 

@@ -1,36 +1,31 @@
 """The path of a failed message: a retry, or a dead letter that says why."""
 
 import logging
-import shlex
 import socket
 from collections.abc import Hashable, Iterable
 from datetime import UTC, datetime
 from functools import partial
 from time import time
+from typing import Any
 
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.amqp.requests import ask
 from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, Failure, count_failed_deliveries, identity
-from rabbitmq_workers.consume.inspection import Inspection
+from rabbitmq_workers.consume.inspection import Inspection, Route
 from rabbitmq_workers.consume.retry_scheduler import (
     MAX_REMEMBERED,
-    Copies,
+    SPARE_ROOM,
     RetryScheduler,
     ScheduledAttempt,
     room_in_frame,
 )
 from rabbitmq_workers.consume.runners.base import Runner
-from rabbitmq_workers.errors import (
-    BadMessageError,
-    HandlerTimeout,
-    RefusedError,
-    Reject,
-    UnconfirmedError,
-    UnroutableError,
-)
+from rabbitmq_workers.delays import find_owner
+from rabbitmq_workers.errors import HandlerTimeout, Reject, UnconfirmedError
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
@@ -38,9 +33,12 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 LONGEST_TRACEBACK = 16 * 1024
 """The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
-"""The wait before another attempt, for a message that can't become a dead letter."""
-INSPECTION_WAIT_SECONDS = 0.1
-"""How often a message without a dead letter checks whether the queue's route has been found."""
+"""How long a message that can't become a dead letter waits in a delay queue for another attempt."""
+NEAR_DELIVERY_LIMIT = (
+    "The broker has counted {count} failed deliveries of this message, and would soon drop it at"
+    " the queue's delivery limit. Check whether a handler crashes its worker, or whether the worker"
+    " keeps losing its connection."
+)
 CONSUMER_TIMED_OUT = (
     "The broker took the message back, probably because this worker held it for longer than the"
     " queue's consumer timeout. If the message was waiting behind slow messages, lower MQ_PREFETCH."
@@ -64,7 +62,6 @@ class FailurePath:
 
     def __init__(
         self,
-        app_name: str,
         runner: Runner,
         scheduler: RetryScheduler,
         inspection: Inspection,
@@ -72,7 +69,6 @@ class FailurePath:
         sender: Sender,
         metrics: ConsumerMetrics,
     ) -> None:
-        self._app_name = app_name
         self._scheduler = scheduler
         self._inspection = inspection
         self._spec = runner.spec
@@ -80,14 +76,35 @@ class FailurePath:
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
-        self._dead_letters = Copies(sender, acks)
+        self._copies = scheduler.copies
         self._dispatcher = runner.dispatcher
         self._timed_out: set[Hashable] = set()
+        self._rejects_at_once = False
+        """True for the rest of an alarm, once the queue's dead-letter route has been proven."""
+        self._undeclared: list[tuple[Delivery, Failure]] = []
+        """The dead letters that wait for the worker to declare NAME.dead."""
 
     @property
     def in_flight(self) -> int:
         """How many copies await their confirm, not counting stalled ones."""
-        return self._scheduler.in_flight + len(self._dead_letters.pending)
+        return self._scheduler.in_flight + len(self._undeclared)
+
+    def count_earlier_attempts(self, message: Message) -> int:
+        """Return a message's failed attempts before its queue's own route brought it back.
+
+        That is the usual retry of a pika program: reject, wait in a queue with a TTL, and return.
+        """
+        if not self._inspection.may_declare:
+            return 0
+
+        rejects = sum(
+            headers.read_count(death, "count")
+            for death in _read_deaths(message)
+            if (death.get("queue"), death.get("reason")) == (self._spec.queue, "rejected")
+        )
+        if not self._has_come_back(message):
+            return rejects
+        return rejects + headers.read_count(message.headers, headers.ATTEMPTS)
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """If a message must not reach the handler, fail it and return the failure."""
@@ -100,6 +117,8 @@ class FailurePath:
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
         elif self._is_periodic and _has_lost_too_many_calls(message):
             error = Reject(TOO_MANY_LOST_CALLS)
+        elif message.redelivered and self._is_near_delivery_limit(message):
+            error = Reject(NEAR_DELIVERY_LIMIT.format(count=count_failed_deliveries(message)))
         else:
             return None
 
@@ -112,8 +131,7 @@ class FailurePath:
         """Retry a message, or dead-letter it if it was rejected or has no retry left."""
         policy = self._dispatcher.policy(failure.handler)
         if failure.result is Result.REJECTED or policy.is_last(delivery.attempt):
-            key = delivery.as_received().original_routing_key
-            self._dead_letter(delivery, failure, self._spec.dead_letter_route(key))
+            self._dead_letter(delivery, failure)
             return
 
         self._metrics.retried.labels(failure.handler).inc()
@@ -131,103 +149,129 @@ class FailurePath:
         self._timed_out.update(identity(delivery.as_received()) for delivery in running)
 
     def tick(self) -> None:
-        """Check for stalled copies. If a dead letter's copy is stalled, stop waiting for it."""
-        self._scheduler.tick()
+        """Leave stalled dead letters to the broker, if it is certain to keep them."""
+        self._rejects_at_once &= self._sender.blocked
+        if not self._scheduler.find_stalled() or self._spec.queue.endswith(DEAD_SUFFIX):
+            return
 
-        self._dead_letters.find_stalled()
-        for copy in self._dead_letters.cancel_stalled():
-            reason = f"The broker didn't confirm the dead letter: {self._sender.stall_reason}"
-            copy.then(UnconfirmedError(reason))
+        if self._inspection.leaves_to_broker:
+            self._reject_stalled(is_safe=True)
+        elif any(copy.reject for copy in self._copies.stalled.values()):
+            ask(self._acks.last_session, self._inspection.prove_route(), self._reject_stalled)
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
         self._scheduler.end()
-        self._dead_letters.end()
+        self._undeclared.clear()
 
-    def _dead_letter(self, delivery: Delivery, failure: Failure, route: tuple[str, str]) -> None:
-        """Publish a copy with the failure in its headers, which a plain reject can't add."""
-        then = partial(self._finish_dead_letter, delivery, failure, route)
-        if self._sender.blocked:
-            then(UnconfirmedError(self._sender.stall_reason))
-            return
+    def _is_near_delivery_limit(self, message: Message) -> bool:
+        """Leave a quarter of the limit, since the worker may die before the copy is confirmed."""
+        limit = self._inspection.delivery_limit
+        return limit is not None and count_failed_deliveries(message) >= limit - limit // 4 > 0
 
-        copy = annotate(delivery, failure, self._spec.queue, self._acks.last_session.frame_max)
-        self._dead_letters.publish(delivery, copy, *route, then)
+    def _has_come_back(self, message: Message) -> bool:
+        """Return True if the queue's own route has returned a dead letter of this worker's."""
+        own = self._inspection.own_route
+        if own is None or message.headers.get(headers.FAILED_QUEUE) != self._spec.queue:
+            return False
 
-    def _finish_dead_letter(
-        self, delivery: Delivery, failure: Failure, route: tuple[str, str], error: Exception | None
+        has_waited = any(
+            death.get("reason") == "expired" and not find_owner(str(death.get("queue")))
+            for death in _read_deaths(message)
+        )
+        return has_waited or message.exchange == own.exchange != ""
+
+    def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
+        inspection = self._inspection
+        is_looping = inspection.target == inspection.own_route != inspection.dead_queue
+        if self._rejects_at_once:
+            self._reject(delivery, failure, UnconfirmedError(self._sender.stall_reason))
+        elif is_looping and inspection.may_declare and self._has_come_back(delivery.as_received()):
+            self._declare_and_publish(delivery, failure)
+        else:
+            self._publish(delivery, failure, inspection.target, is_last_try=False)
+
+    def _publish(
+        self, delivery: Delivery, failure: Failure, route: Route, is_last_try: bool
     ) -> None:
-        message = delivery.as_received()
-        fields = logs.handler_fields(self._spec.queue, failure.handler)
-        fields |= logs.message_fields(message)
-        fields |= {"attempts": delivery.attempt, "detail": failure.detail}
+        """Publish a copy with the failure in its headers, which a plain reject can't add."""
+        # A delay queue has replaced the routing key of a message that was retried.
+        key = route.key or delivery.as_received().original_routing_key
+        frame_max = self._acks.last_session.frame_max
+        copy = annotate(delivery, failure, self._spec.queue, frame_max)
+        if room_in_frame(frame_max, copy) < -SPARE_ROOM:
+            copy = copy_for_new_attempt(delivery.method, delivery.properties)
 
-        own_route = route
-        if found := self._inspection.route:
-            own_route = found.exchange, found.key or message.original_routing_key
+        then = partial(self._on_published, delivery, failure, is_last_try)
+        reject = partial(self._reject, delivery, failure)
+        self._copies.publish(delivery, copy, (route.exchange, key), then, reject)
 
+    def _on_published(
+        self, delivery: Delivery, failure: Failure, is_last_try: bool, error: Exception | None
+    ) -> None:
+        is_last_stop = self._spec.queue.endswith(DEAD_SUFFIX)
         if error is None:
-            self._acks.audit_dead_letter(message)
+            self._acks.audit_dead_letter(delivery.as_received())
             self._acks.ack(delivery)
             self._metrics.dead_lettered.labels(failure.handler).inc()
-            logs.event("dead_lettered", logging.WARNING, **fields)
-        elif self._may_reject(error):
-            self._acks.reject(delivery, requeue=False)
-            self._metrics.given_up.inc()
-            reason = (
-                "The worker couldn't publish the dead letter, so it rejected the message instead."
-                " The broker drops a rejected message unless the queue has a dead-letter exchange."
-                f" Publishing failed with: {error}"
-            )
-            logs.event("given_up", logging.ERROR, **fields, reason=reason)
-        elif self._inspection.is_running:
-            again = partial(self._finish_dead_letter, delivery, failure, route, error)
-            self._acks.last_session.call_later(INSPECTION_WAIT_SECONDS, again)
-        elif own_route != route:
-            # Unlike a reject, a copy shows whether the queue's dead-letter exchange has a binding.
-            self._dead_letter(delivery, failure, own_route)
+            self._log("dead_lettered", logging.WARNING, delivery, failure)
+        elif is_last_stop:
+            self._try_later(delivery, failure, "A dead-letter queue has none of its own.")
+        elif self._inspection.leaves_to_broker:
+            self._reject(delivery, failure, error)
+        elif self._inspection.may_declare and not is_last_try:
+            self._declare_and_publish(delivery, failure)
         else:
-            attempt = ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
-            self._scheduler.keep(delivery, attempt)
-            self._metrics.kept.inc()
-            fields |= {"retry": f"in {KEEP_SECONDS} s", "reason": self._explain_keeping(error)}
-            logs.event("kept", logging.WARNING, **fields)
+            reason = f"The worker couldn't publish the dead letter. {error}"
+            self._try_later(delivery, failure, reason)
 
-    def _may_reject(self, copy_error: Exception) -> bool:
-        """Return True if the broker keeps a rejected message, or the user wants it dropped."""
-        if self._spec.queue.endswith(DEAD_SUFFIX):
-            return False
-        if self._spec.options["dead_letters"] != "worker":
-            return True
+    def _declare_and_publish(self, delivery: Delivery, failure: Failure) -> None:
+        """Fall back on NAME.dead, because the route leads back or to no queue."""
 
-        # A route that has returned or refused the copy may lose the broker's dead letter too.
-        is_unanswered = isinstance(copy_error, UnconfirmedError | BadMessageError)
-        return is_unanswered and self._inspection.route is not None
+        def on_declared(_error: str) -> None:
+            waiting, self._undeclared = self._undeclared, []
+            for each in waiting:
+                self._publish(*each, self._inspection.dead_queue, is_last_try=True)
 
-    def _explain_keeping(self, copy_error: Exception) -> str:
-        queue = self._spec.queue
-        if queue.endswith(DEAD_SUFFIX):
-            return "A dead-letter queue has no dead-letter queue of its own."
+        self._undeclared.append((delivery, failure))
+        if len(self._undeclared) == 1:
+            session = self._acks.last_session
+            ask(session, self._inspection.declare(session.version), on_declared)
 
-        reason = f"The worker couldn't publish the dead letter. {copy_error}"
-        if isinstance(copy_error, RefusedError):
-            return (
-                f"{reason} If the worker's user may not publish, but the broker dead-letters this"
-                " queue, set MQ_DEAD_LETTERS=broker."
-            )
-        if not isinstance(copy_error, UnroutableError):
-            return reason
-        if self._spec.options["hint_dead_letters"]:
-            return f"{reason} If the queue is older than its values, set queues.{queue}.adopt=true."
+    def _reject_stalled(self, is_safe: bool) -> None:
+        if not is_safe:
+            return  # The originals wait for their confirms, as those of retries do.
 
-        session = self._acks.last_session
-        version = ".".join(map(str, session.version[:2]))
-        words = [self._app_name, "--vhost", session.vhost, "--rabbitmq", version]
-        return (
-            f"{reason} To create {queue + DEAD_SUFFIX!r}, run `workers definitions"
-            f" {shlex.join(words)} | rabbitmqctl import_definitions`. If a policy dead-letters this"
-            " queue, set MQ_DEAD_LETTERS=broker instead."
+        self._rejects_at_once = self._sender.blocked
+        reason = f"The broker didn't confirm the dead letter: {self._sender.stall_reason}"
+        dead_letters = [confirm for confirm, copy in self._copies.stalled.items() if copy.reject]
+        for copy in self._copies.cancel(dead_letters):
+            if copy.reject:
+                copy.reject(UnconfirmedError(reason))
+
+    def _reject(self, delivery: Delivery, failure: Failure, error: Exception) -> None:
+        self._acks.reject(delivery, requeue=False)
+        self._metrics.given_up.inc()
+        reason = (
+            "The worker couldn't publish the dead letter, so it rejected the message instead."
+            " The broker drops a rejected message unless the queue has a dead-letter exchange."
+            f" Publishing failed with: {error}"
         )
+        self._log("given_up", logging.ERROR, delivery, failure, reason=reason)
+
+    def _try_later(self, delivery: Delivery, failure: Failure, reason: str) -> None:
+        attempt = ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
+        self._scheduler.postpone(delivery, attempt)
+        self._metrics.kept.inc()
+        retry = f"in {KEEP_SECONDS} s"
+        self._log("kept", logging.WARNING, delivery, failure, retry=retry, reason=reason)
+
+    def _log(
+        self, event: str, level: int, delivery: Delivery, failure: Failure, **more: Any
+    ) -> None:
+        fields = logs.handler_fields(self._spec.queue, failure.handler)
+        fields |= logs.message_fields(delivery.as_received())
+        logs.event(event, level, **fields, attempts=delivery.attempt, detail=failure.detail, **more)
 
 
 def annotate(
@@ -258,6 +302,11 @@ def annotate(
         end = _encode(failure.traceback)[-size:]
         copy.set_header(headers.EXCEPTION_STACKTRACE, end.decode(errors="ignore"))
     return copy
+
+
+def _read_deaths(message: Message) -> list[dict[str, Any]]:
+    deaths = message.headers.get(headers.DEATH)
+    return [each for each in deaths if isinstance(each, dict)] if isinstance(deaths, list) else []
 
 
 def _has_lost_too_many_calls(message: Message) -> bool:

@@ -1,193 +1,228 @@
-"""A first check of a queue: whether it loses messages, and where it sends its dead letters."""
+"""Before a worker takes a message, it makes sure that a failed one has somewhere to go."""
 
 import logging
-import re
-from collections.abc import Callable
-from functools import partial
-from typing import NamedTuple
-
-from pika.channel import Channel
+import shlex
+from typing import Any, NamedTuple
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
+from rabbitmq_workers.amqp.requests import (
+    Steps,
+    declare_queue,
+    find_exchange,
+    find_queue,
+    may_publish,
+    read_queue,
+)
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import DEAD_SUFFIX
+from rabbitmq_workers.consume.definitions import Version, dead_letter_arguments
 from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.delays import delay_queues
+from rabbitmq_workers.message import LONGEST_SHORT_STRING
+from rabbitmq_workers.options import is_ordered
 from rabbitmq_workers.telemetry import logs
 
-DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
-DEAD_LETTER_KEY = "x-dead-letter-routing-key"
-COMPARED_FIRST = ("x-expires", "x-message-ttl")
-"""A classic queue reports a difference in these arguments before one in its dead-letter route."""
+DEFAULT_DELIVERY_LIMIT = 20
+"""A quorum queue's limit since RabbitMQ 4, unless an argument or a policy sets another."""
+NOT_DURABLE = (
+    "The queue {queue!r} isn't durable, so RabbitMQ deletes the queue and its messages when the"
+    " broker restarts, and workers don't declare it again. To keep both, use a queue that is"
+    " declared with durable=True."
+)
+AUTO_DELETE = (
+    "RabbitMQ deletes the queue {queue!r} and its messages when its last consumer leaves. The"
+    " worker declares no dead-letter queue for it, so failed messages may be dropped. To keep the"
+    " messages, use a queue that is declared without auto_delete."
+)
+STREAM = "The queue {queue!r} is a stream, which workers can't consume. Use a quorum queue instead."
+LOSES_ORDER = (
+    "On this version of RabbitMQ, a quorum queue without a delivery limit puts a failed message"
+    " behind the later ones. To keep the order of {queue!r}, declare it with the argument"
+    " x-delivery-limit, such as 20. If a policy sets the limit, set MQ_INSPECT_QUEUE=false."
+)
+DECLARED = (
+    "The worker has declared {names} for failed messages. Check that none of your policies matches"
+    " these names, because a TTL or a length limit would drop the messages. If a policy gives"
+    " {queue!r} a dead-letter exchange, set MQ_DEAD_LETTERS=broker and delete the new queues."
+)
 
 
-class DeadLetterRoute(NamedTuple):
-    """Where the broker sends a rejected message."""
+class Route(NamedTuple):
+    """Where dead letters go."""
 
     exchange: str
     key: str
     """Empty if the message keeps its own routing key."""
 
+    def find(self) -> Steps[str]:
+        """Look up the exchange, or else the queue that the key names. Returns the error."""
+        return find_exchange(self.exchange) if self.exchange else find_queue(self.key)
+
 
 class Inspection:
-    """Warns about a queue that loses messages, refuses a stream, and finds the dead-letter route.
+    """Finds or declares the place for a queue's dead letters. The first row that fits applies.
 
-    AMQP can't read a queue's arguments. So this declares the queue with different ones, and reads
-    the real ones from the broker's error, which reports a different dead-letter exchange before a
-    different routing key. Without the configure permission this check finds nothing.
+    | the queue                                | the worker                                    |
+    | is the chart's, or has MQ_DEAD_LETTERS   | declares nothing                              |
+    | has NAME.dead                            | declares nothing                              |
+    | has a dead-letter route in its arguments | uses it, and declares delay queues if it may  |
+    | is auto-delete                           | declares nothing, and rejects                 |
+    | has none of these                        | declares delay queues and NAME.dead, or exits |
     """
 
-    def __init__(self, spec: ConsumerSpec) -> None:
-        self.route: DeadLetterRoute | None = None
-        """The route in the queue's arguments or in the chart's hint, once its target is found."""
+    def __init__(self, app_name: str, spec: ConsumerSpec) -> None:
+        self.target = Route(*spec.dead_letter_route(""))
+        """Where the worker publishes dead letters."""
+        self.dead_queue = Route("", spec.dead_name)
+        self.own_route: Route | None = None
+        """The dead-letter route in the queue's arguments."""
+        self.delivery_limit: int | None = None
+        """The failed deliveries after which the broker may drop a message."""
+        self.leaves_to_broker = spec.options["dead_letters"] != "worker"
+        """True if the worker may always reject a message whose dead letter it can't publish."""
+        self.may_declare = spec.options["inspect_queue"] and not self.leaves_to_broker
+        self.is_done = False
+        """True once the queue has passed, so that a later session needn't ask again."""
+
+        self._app_name = app_name
         self._spec = spec
         self._queue = spec.queue
-        self._must_probe = spec.options["inspect_queue"]
-        self._arguments: dict[str, object] = {}
-        """The queue's arguments that are known so far."""
-        self._requests: set[Callable[..., None]] = set()
+        self._is_hinted = spec.options["hint_dead_letters"] == "policy"
 
-    @property
-    def is_running(self) -> bool:
-        """True until the broker has answered every request of the current session."""
-        return bool(self._requests)
+    def check(self, session: Session) -> Steps[ConnectionFailure | None]:
+        """Apply the table, and return why the worker may take no message, if so."""
+        if self._spec.options["inspect_queue"] and not self.is_done:
+            failure = yield from self._inspect(session)
+            self.is_done = failure is None
+            return failure
 
-    def begin(self, session: Session) -> None:
-        """Check what is still unknown, without holding up the session's deliveries."""
-        self._requests.clear()
+        if self._is_hinted and not (self.is_done or self.leaves_to_broker):
+            is_safe = yield from self.prove_route()
+            self.delivery_limit = None if is_safe else _find_limit({}, session.version)
+        return None
 
-        # The chart can't see that it has left a client's queue alone, which then has no NAME.dead.
-        if self._spec.options["hint_dead_letters"] == "broker" and self.route is None:
-            route = DeadLetterRoute(*self._spec.dead_letter_route(""))
-            self._look_up(session, route, on_found=partial(self._accept, route))
+    def prove_route(self) -> Steps[bool]:
+        """Return True if the broker keeps a rejected message. A route's exchange may be unbound."""
+        if self.own_route == self.target and not self.target.exchange:
+            return not (yield from self.target.find())
+        if not self._is_hinted:
+            return False
 
-        if self._must_probe:
-            self._must_probe = False
-            self._probe(session)
+        # The chart can't see that it has left a client's queue without a policy. The reconciler
+        # can, and then provides the queue NAME.dead without the exchange of that name.
+        route = Route(self._spec.dead_name, "") if self.target == self.dead_queue else self.target
+        return not (yield from route.find())
 
-    def _probe(self, session: Session) -> None:
-        # A routing key without an exchange is invalid, so this can't recreate a deleted queue.
-        self._declare(session, {DEAD_LETTER_KEY: self._queue}, partial(self._read_reply, session))
+    def declare(self, version: Version, with_dead_queue: bool = True) -> Steps[str]:
+        """Declare the missing delay queues and NAME.dead. Returns what went wrong, or ""."""
+        queues = delay_queues(self._queue)
+        if with_dead_queue:  # It comes last, because a queue that has it counts as complete.
+            queues[self._spec.dead_name] = dead_letter_arguments(version)
+        if any(len(name.encode()) > LONGEST_SHORT_STRING for name in queues):
+            return "The queue's name is too long to name its delay queues after it."
 
-    def _read_reply(self, session: Session, reply: str) -> None:
-        queue = self._queue
-        exchange = _find_argument(reply, DEAD_LETTER_EXCHANGE)
+        declared = []
+        for name, arguments in queues.items():
+            if (yield from find_queue(name)):
+                if error := (yield from declare_queue(name, arguments)):
+                    return f"The worker can't declare {name!r}: {error}."
+                declared.append(name)
 
-        for name in COMPARED_FIRST:
-            if name not in self._arguments and (milliseconds := _find_argument(reply, name)):
-                self._arguments[name] = int(milliseconds)
-                self._probe(session)
-                return
+        if declared:
+            detail = DECLARED.format(names=", ".join(declared), queue=self._queue)
+            logs.event("declared", logging.WARNING, queue=self._queue, detail=detail)
+        if with_dead_queue:
+            self.target = self.dead_queue
+        return ""
 
-        if "current is 'stream'" in reply:
-            reason = (
-                f"The queue {queue!r} is a stream, which workers can't consume. Use a quorum queue"
-                " instead."
-            )
-            session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
-        elif "arg 'durable'" in reply:
-            detail = (
-                f"The queue {queue!r} isn't durable, so RabbitMQ deletes the queue and its messages"
-                " when the broker restarts, and workers don't declare it again. To keep both, use a"
-                " queue that is declared with durable=True."
-            )
-            logs.event("not_durable", logging.WARNING, queue=queue, detail=detail)
-        elif "'auto_delete'" in reply:
-            detail = (
-                f"RabbitMQ deletes the queue {queue!r} and its messages when its last consumer"
-                " leaves. To keep the messages, use a queue that is declared without auto_delete."
-            )
-            logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
-        elif DEAD_LETTER_KEY in reply and "current is none" in reply:
-            # `workers definitions` routes dead letters to NAME.dead with a policy, which AMQP can't
-            # see. So only check that this queue exists.
-            name = queue + DEAD_SUFFIX
-            problem = (
-                f"The queue {queue!r} has no x-dead-letter-exchange, and {name!r} doesn't exist, so"
-                " failed messages can't become dead letters. Import the output of `workers"
-                " definitions` to create it. If a policy sends the dead letters elsewhere, set"
-                " MQ_DEAD_LETTERS=broker."
-            )
-            route = DeadLetterRoute("", name)
-            self._look_up(session, route, on_missing=partial(self._warn, problem))
-        elif exchange is not None:
-            read_key = partial(self._read_key, session, exchange)
-            self._declare(session, {DEAD_LETTER_EXCHANGE: exchange}, read_key)
+    def _inspect(self, session: Session) -> Steps[ConnectionFailure | None]:
+        found = yield from read_queue(self._queue)
+        if found.get("x-queue-type") == "stream":
+            return ConnectionFailure("stream", STREAM.format(queue=self._queue), Reconnect.NEVER)
+        if found.get("durable") is False:
+            self._warn("not_durable", NOT_DURABLE)
+        if found.get("auto_delete"):
+            self._warn("auto_delete", AUTO_DELETE)
+        if (yield from self._loses_order(found, session.version)):
+            text = LOSES_ORDER.format(queue=self._queue)
+            return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
+        if self._spec.options["dead_letters"] != "worker":
+            return None
 
-    def _read_key(self, session: Session, exchange: str, reply: str) -> None:
-        if reply and "PRECONDITION_FAILED" not in reply:
-            return  # The broker didn't compare the arguments.
+        self.own_route = _find_route(self._queue, found)
+        has_safe_route = self.own_route == self.dead_queue
+        self.delivery_limit = None if has_safe_route else _find_limit(found, session.version)
+        self.may_declare = not found.get("auto_delete")
 
-        route = DeadLetterRoute(exchange, _find_argument(reply, DEAD_LETTER_KEY) or "")
-        if not exchange and route.key in ("", self._queue):
-            return  # The route leads back to the queue.
+        problem = yield from self._provide_target(session.version)
+        self.leaves_to_broker = bool(problem) and not self.may_declare
+        return self._refuse(session, problem) if problem and self.may_declare else None
 
-        name = exchange or route.key
-        problem = (
-            f"The dead-letter route of the queue {self._queue!r} names {name!r}, which doesn't"
-            f" exist. Create {name!r} on the broker."
+    def _provide_target(self, version: Version) -> Steps[str]:
+        """Choose `target`, and declare what is missing. Returns what went wrong, or ""."""
+        self.target = Route(*self._spec.dead_letter_route(""))
+        if not (yield from may_publish(self.target.exchange)):
+            exchange = self.target.exchange or "amq.default"
+            return f"The worker's user has no write permission on the exchange {exchange}."
+
+        error = yield from self.target.find()
+        if not error:
+            return ""
+
+        own = self.own_route
+        if own and not (yield from own.find()) and (yield from may_publish(own.exchange)):
+            self.target = own
+            logs.event("own_route", queue=self._queue, exchange=own.exchange, routing_key=own.key)
+            if self.may_declare:  # Without delay queues, retries wait in the worker.
+                yield from self.declare(version, with_dead_queue=False)
+            return ""
+
+        is_last_stop = self._queue.endswith(DEAD_SUFFIX)
+        if "ACCESS_REFUSED" in error and not is_last_stop:
+            name = self.target.exchange or self.target.key
+            return f"The worker's user needs read permission on {name!r}, to see that it exists."
+        if self.target != self.dead_queue or not self.may_declare:
+            return f"The broker answered: {error}."
+        return (yield from self.declare(version, with_dead_queue=not is_last_stop))
+
+    def _loses_order(self, found: dict[str, Any], version: Version) -> Steps[bool]:
+        """Return True if the queue is ordered, but would put a nacked message at its tail."""
+        if version >= (4, 3) or not is_ordered(self._spec.options) or _find_limit(found, version):
+            return False
+        # `workers definitions` and the chart create this exchange, and a policy with a limit.
+        if not (yield from find_exchange(self._spec.dead_name)):
+            return False
+
+        if not found:
+            self._warn("order_unchecked", LOSES_ORDER)
+        return found.get("x-queue-type") == "quorum"
+
+    def _refuse(self, session: Session, problem: str) -> ConnectionFailure:
+        version = ".".join(map(str, session.version[:2]))
+        words = shlex.join([self._app_name, "--vhost", session.vhost, "--rabbitmq", version])
+        text = (
+            f"The failed messages of {self._queue!r} would have nowhere to go. {problem} To create"
+            f" the missing queues, run `workers definitions {words} | rabbitmqctl"
+            " import_definitions`. If the broker dead-letters this queue, set"
+            " MQ_DEAD_LETTERS=broker instead. To drop failed messages, set MQ_DEAD_LETTERS=off."
         )
-        self._look_up(session, route, partial(self._accept, route), partial(self._warn, problem))
+        return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
 
-    def _accept(self, route: DeadLetterRoute) -> None:
-        self.route = route
-
-    def _warn(self, problem: str) -> None:
-        if self._spec.options["dead_letters"] == "worker" and not self._queue.endswith(DEAD_SUFFIX):
-            logs.event("no_dead_letters", logging.WARNING, queue=self._queue, detail=problem)
-
-    def _declare(
-        self, session: Session, arguments: dict[str, str], on_reply: Callable[[str], None]
-    ) -> None:
-        """Declare the queue with these arguments, besides the known ones."""
-        declare = partial(
-            Channel.queue_declare,
-            queue=self._queue,
-            durable=True,
-            arguments=self._arguments | arguments,
-        )
-        self._ask(session, declare, on_reply)
-
-    def _look_up(
-        self,
-        session: Session,
-        route: DeadLetterRoute,
-        on_found: Callable[[], None] = lambda: None,
-        on_missing: Callable[[], None] = lambda: None,
-    ) -> None:
-        """Find out whether a route's exchange exists, or else the queue that its key names."""
-
-        def on_reply(reply: str) -> None:
-            if not reply:
-                on_found()
-            elif "NOT_FOUND" in reply:
-                on_missing()
-
-        if route.exchange:
-            declare = partial(Channel.exchange_declare, exchange=route.exchange, passive=True)
-        else:
-            declare = partial(Channel.queue_declare, queue=route.key, passive=True)
-        self._ask(session, declare, on_reply)
-
-    def _ask(
-        self, session: Session, request: Callable[..., None], on_reply: Callable[[str], None]
-    ) -> None:
-        """Make a request on its own channel. The reply is the broker's error, or "" for none."""
-
-        def send(channel: Channel) -> None:
-            channel.add_on_close_callback(lambda _channel, error: answer(str(error)))
-            request(channel, callback=lambda _frame: answer(""))
-
-        def answer(reply: str) -> None:
-            if request in self._requests:  # The channel also closes when the session ends.
-                self._requests.remove(request)
-                on_reply(reply)
-
-        if session.open:
-            self._requests.add(request)
-            session.open_channel(send)
+    def _warn(self, event: str, text: str) -> None:
+        logs.event(event, logging.WARNING, queue=self._queue, detail=text.format(queue=self._queue))
 
 
-def _find_argument(reply: str, argument: str) -> str | None:
-    """Return a queue's current argument from RabbitMQ's error for an inequivalent declare."""
-    match = re.search(rf"arg '{argument}'.* is the value '(.*)' of", reply)
-    return match[1] if match else None
+def _find_route(queue: str, found: dict[str, Any]) -> Route | None:
+    """Return the route in a queue's arguments, unless it leads straight back to the queue."""
+    exchange, key = found.get("x-dead-letter-exchange"), found.get("x-dead-letter-routing-key", "")
+    if exchange is None or key is None or (not exchange and key in ("", queue)):
+        return None
+    return Route(exchange, key)
+
+
+def _find_limit(found: dict[str, Any], version: Version) -> int | None:
+    """Return a queue's delivery limit, as far as its arguments show it."""
+    limit: int | None = found.get("x-delivery-limit")
+    if limit is None:
+        return DEFAULT_DELIVERY_LIMIT if version >= (4, 0) else None
+    return limit if limit >= 0 else None

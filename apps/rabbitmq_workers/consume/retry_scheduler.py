@@ -2,7 +2,7 @@
 
 import logging
 from collections import OrderedDict
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from time import monotonic, time
 from typing import NamedTuple
@@ -28,9 +28,9 @@ COPY_AGAIN_SECONDS = 30.0
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
 """Limits on the messages that a worker holds beyond its prefetch, because it can't copy them."""
-MAX_FAILED_DELIVERIES = 3
-"""The delivery count at which a message that has waited in the worker is copied, to reset it."""
 
+SPARE_ROOM = FRAME_RESERVE - 128
+"""The bytes of a frame's reserve that a dead letter may use. Only a retry gets an x-death."""
 CONFIRM_WITHIN = 5.0
 """Seconds after which a copy counts as stalled."""
 
@@ -47,6 +47,14 @@ class ScheduledAttempt(NamedTuple):
 
 
 FIRST_ATTEMPT = ScheduledAttempt(number=1, due_at=0.0)
+
+
+class Waiting(NamedTuple):
+    """A message that waits in the worker until it is due."""
+
+    delivery: Delivery
+    lacks_copy: bool
+    """True if it waits here only because no delay queue took it."""
 
 
 class RetryScheduler:
@@ -72,8 +80,9 @@ class RetryScheduler:
         self._queue = queue
         self._acks = acks
         self._sender = sender
-        self._copies = Copies(sender, acks)
-        self._waiting: dict[int, Delivery] = {}
+        self.copies = Copies(sender, acks)
+        """Retries, and the dead letters of `FailurePath`."""
+        self._waiting: dict[int, Waiting] = {}
         """The messages that wait in the worker, by tag."""
         self._attempts: OrderedDict[str, ScheduledAttempt] = OrderedDict()
         self._holds_more = False
@@ -82,14 +91,28 @@ class RetryScheduler:
     @property
     def in_flight(self) -> int:
         """How many copies await their confirm, not counting stalled ones."""
-        return len(self._copies.pending)
+        return len(self.copies.pending)
 
     @property
     def held(self) -> int:
         """How many messages wait in the worker, for their due time or for a stalled copy."""
-        return len(self._waiting) + len(self._copies.stalled)
+        return len(self._waiting) + len(self.copies.stalled)
 
-    def find_attempt(self, message: Message) -> ScheduledAttempt:
+    @property
+    def lacks_copies(self) -> bool:
+        """True if a message waits in the worker because the broker hasn't accepted its copy."""
+        return bool(self.copies.stalled) or any(each.lacks_copy for each in self._waiting.values())
+
+    @property
+    def is_full(self) -> bool:
+        """True if the worker may hold no more messages beyond its prefetch."""
+        held: list[Copy | Waiting] = [*self.copies.stalled.values(), *self._waiting.values()]
+        size = sum(len(each.delivery.body) for each in held)
+        return len(held) >= MAX_STALLED or size >= MAX_STALLED_BYTES
+
+    def find_attempt(
+        self, message: Message, count_earlier: Callable[[Message], int]
+    ) -> ScheduledAttempt:
         """Return which attempt a delivery is, and when it is due.
 
         The broker's delivery count plays no part: restarts and lost connections raise it too.
@@ -97,7 +120,8 @@ class RetryScheduler:
         if not (message.properties.headers or message.redelivered):
             return FIRST_ATTEMPT
 
-        number = headers.read_count(message.headers, headers.RETRIES) + 1
+        retries = headers.read_count(message.headers, headers.RETRIES)
+        number = max(retries, count_earlier(message)) + 1
         attempt = ScheduledAttempt(number, delays.read_due_time(message.headers))
         if message.redelivered and self._attempts:
             return max(attempt, self._attempts.get(identity(message), attempt))
@@ -116,11 +140,6 @@ class RetryScheduler:
         """Make a failed message wait for its next attempt."""
         self._remember(delivery, attempt)
         self.postpone(delivery, attempt)
-
-    def keep(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
-        """Like `retry`, for a would-be dead letter, which needn't keep its place in the queue."""
-        self._remember(delivery, attempt)
-        self._copy_to_delay_queue(delivery, attempt)
 
     def postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a message wait until its attempt is due.
@@ -147,21 +166,22 @@ class RetryScheduler:
 
         copy = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt, due_at=0.0))
         copy.set_header(headers.REPUBLISHED, True)
-        self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, self._queue, on_copied)
+        self.copies.publish(delivery, copy, (DEFAULT_EXCHANGE, self._queue), on_copied)
 
-    def tick(self) -> None:
-        """Warn about stalled copies. They aren't sent again, since that could duplicate them."""
-        was_stalled = bool(self._copies.stalled)
-        if not self._copies.find_stalled():
-            return
+    def find_stalled(self) -> bool:
+        """Return True if more copies have stalled. Sending them again could duplicate them."""
+        was_stalled = bool(self.copies.stalled)
+        if not self.copies.find_stalled():
+            return False
 
         self._holds_more = True
         if not was_stalled:
             detail = (
-                "Delayed messages wait in this worker until the broker confirms their copies."
-                f" {self._sender.stall_reason}"
+                "Failed and delayed messages wait in this worker until the broker confirms their"
+                f" copies. {self._sender.stall_reason}"
             )
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
+        return True
 
     def needs_resubscribe(self) -> bool:
         """Return True if more messages have got stuck here since the last call, up to the limits.
@@ -169,24 +189,22 @@ class RetryScheduler:
         Waiting messages and the originals of stalled copies use up the prefetch, so the consumer
         needs a new subscription to get more messages.
         """
-        if not self._holds_more:
+        if not self._holds_more or self.is_full:
             return False
-        self._holds_more = False
 
-        sizes = [len(copy.delivery.body) for copy in self._copies.stalled.values()]
-        sizes += [len(delivery.body) for delivery in self._waiting.values()]
-        return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
+        self._holds_more = False
+        return self.held > 0
 
     def release(self) -> list[Delivery]:
         """Remove and return the messages that wait in the worker."""
-        stalled = [copy.delivery for copy in self._copies.cancel_stalled()]
-        waiting = list(self._waiting.values())
+        stalled = [copy.delivery for copy in self.copies.cancel(self.copies.stalled)]
+        waiting = [each.delivery for each in self._waiting.values()]
         self._waiting.clear()
         return waiting + stalled
 
     def end(self) -> None:
         """Forget the unsettled messages, which the broker redelivers. Remember their attempts."""
-        self._copies.end()
+        self.copies.end()
         self._waiting.clear()
 
     def _copy_to_delay_queue(
@@ -204,7 +222,7 @@ class RetryScheduler:
             copy.set_header(headers.CARRIED_DELIVERY_COUNT, count)
 
         then = partial(self._on_copied, delivery, attempt, has_waited)
-        self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, hop.queue, then)
+        self.copies.publish(delivery, copy, (DEFAULT_EXCHANGE, hop.queue), then)
 
     def _on_copied(
         self,
@@ -245,17 +263,15 @@ class RetryScheduler:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
 
-            # Before RabbitMQ 4.3, each requeue counts as a failed delivery, and the broker drops a
-            # message at the delivery limit. So copy a periodic run, or a message with a high count,
+            # Before RabbitMQ 4.3, each requeue counts as a failed delivery. So copy a periodic run
             # even when it is due, which sends it to the tail. Don't copy other messages, because a
             # full queue may drop its oldest message to make room.
-            has_high_count = count_failed_deliveries(delivery.message) >= MAX_FAILED_DELIVERIES
-            if may_copy and (self._runs_may_overlap or has_high_count or time() < attempt.due_at):
+            if may_copy and (self._runs_may_overlap or time() < attempt.due_at):
                 self._copy_to_delay_queue(delivery, attempt, has_waited=True)
             else:
                 self._wait(delivery, attempt, may_copy)
 
-        self._waiting[delivery.tag] = delivery
+        self._waiting[delivery.tag] = Waiting(delivery, lacks_copy=may_copy)
         self._acks.last_session.call_later(min(seconds, COPY_AGAIN_SECONDS), on_timer)
 
     def _remember(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
@@ -284,6 +300,8 @@ class Copy(NamedTuple):
     delivery: Delivery
     deadline: float
     then: OnCopied
+    reject: Callable[[Exception], None] | None
+    """For a dead letter: leaves the message to the broker instead."""
 
 
 class Copies:
@@ -297,11 +315,17 @@ class Copies:
         self._acks = acks
 
     def publish(
-        self, delivery: Delivery, copy: VerbatimProperties, exchange: str, key: str, then: OnCopied
+        self,
+        delivery: Delivery,
+        copy: VerbatimProperties,
+        route: tuple[str, str],
+        then: OnCopied,
+        reject: Callable[[Exception], None] | None = None,
     ) -> None:
         """Publish a delivery's body with these properties, as mandatory."""
+        exchange, key = route
         session = self._acks.last_session
-        if room_in_frame(session.frame_max, copy) < 0:
+        if room_in_frame(session.frame_max, copy) < (-SPARE_ROOM if reject else 0):
             then(BadMessageError("The message's headers are too large to be copied."))
             return
         if len(key.encode()) > LONGEST_SHORT_STRING:
@@ -312,7 +336,7 @@ class Copies:
         self._sender.send([publication])
 
         confirm = publication.confirm
-        self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
+        self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then, reject)
 
         answered = partial(self._on_answered, confirm)
         confirm.when_answered(partial(session.call_threadsafe, answered))
@@ -329,9 +353,9 @@ class Copies:
             self.stalled[confirm] = self.pending.pop(confirm)
         return bool(late)
 
-    def cancel_stalled(self) -> list[Copy]:
-        """Stop waiting for the stalled copies, and return them. They may arrive all the same."""
-        cancelled = [confirm for confirm in self.stalled if confirm.cancel()]
+    def cancel(self, stalled: Iterable[Confirm]) -> list[Copy]:
+        """Stop waiting for stalled copies, and return them. They may arrive all the same."""
+        cancelled = [confirm for confirm in stalled if confirm.cancel()]
         return [self.stalled.pop(confirm) for confirm in cancelled]
 
     def end(self) -> None:

@@ -24,6 +24,10 @@ class SingleActiveConsumer(Consumer):
     def _subscribe(self, session: Session) -> None:
         self._subscription.start(session, self._options["prefetch"])
 
+    @property
+    def _is_held_up(self) -> bool:
+        return self.scheduler.lacks_copies  # A retry that keeps its place is what the user chose.
+
     def _isolate(self, delivery: Delivery) -> None:
         self._accept(delivery)  # Isolating it would need a cancel, which gives up the order.
 

@@ -14,9 +14,9 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
 NO_QUEUE_HINT = (
-    " Check the queue's name. Workers don't create queues, so add a new queue to the chart's"
-    " values. Without the chart, import the output of `workers definitions` into RabbitMQ, or use"
-    " `workers dev` on your own machine."
+    " Check the queue's name. A worker doesn't create the queue that it consumes, so add a new"
+    " queue to the chart's values. Without the chart, import the output of `workers definitions`"
+    " into RabbitMQ, or use `workers dev` on your own machine."
 )
 
 

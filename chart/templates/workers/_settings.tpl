@@ -138,14 +138,15 @@ Usage: dict "worker" SCOPE "name" NAME
 {{- end -}}
 
 {{/*
-Prints "broker" if a queue dead-letters, and "off" if the user has turned that off. Without this
-hint, a consumer keeps each message whose dead letter it can't publish.
+Prints "policy" if a queue dead-letters, and "off" if the user has turned that off. Without this
+hint, a consumer rejects no message during an alarm. Never print "broker": the library of 0.6.0 then
+rejects without proof that the queue has got its policy.
 Usage: an entry of `.facts.queues`
 */}}
 {{- define "rabbitmq-workers.worker.deadLetterHint" -}}
   {{- $deadLetter := .deadLetter | default dict -}}
   {{- $hasArgument := hasKey (.arguments | default dict) "x-dead-letter-exchange" -}}
-  {{- or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue $hasArgument | empty | ternary "off" "broker" -}}
+  {{- or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue $hasArgument | empty | ternary "off" "policy" -}}
 {{- end -}}
 
 {{/*

@@ -254,9 +254,9 @@ OFF = {"deadLetter": {"enabled": False}}
 @pytest.mark.parametrize(
     ("values", "expected"),
     [
-        (consuming({}), "broker"),
-        (consuming({"deadLetter": {"enabled": False, "exchange": "amq.topic"}}), "broker"),
-        (consuming({**OFF, "arguments": {"x-dead-letter-exchange": "amq.topic"}}), "broker"),
+        (consuming({}), "policy"),
+        (consuming({"deadLetter": {"enabled": False, "exchange": "amq.topic"}}), "policy"),
+        (consuming({**OFF, "arguments": {"x-dead-letter-exchange": "amq.topic"}}), "policy"),
         (consuming(OFF), "off"),
         (consuming({}, queueDefaults=OFF), "off"),
         (consuming({"adopt": False}, queueDefaults=OFF), None),

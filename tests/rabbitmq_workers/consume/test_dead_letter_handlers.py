@@ -38,17 +38,15 @@ def test_dead_letter_that_fails_for_good_is_kept_with_its_cause(
     [(properties, kept)] = dead.fetch(f"{dead.queue}.delay.10m")
     assert kept == body
     assert (properties.headers or {})["x-exception-type"] == "OSError"
-    assert not consumer.find("no_dead_letters"), "it says that messages are dropped"
 
 
 @pytest.mark.needs("broker")
-def test_rejected_dead_letter_stays_in_a_queue_without_delay_queues(dead: WorkerHarness) -> None:
+def test_worker_declares_only_the_delay_queues_of_a_dead_letter_queue(dead: WorkerHarness) -> None:
     dead.publish(b"reject")
     consumer = dead.start("run", handler="scripted:handle")
-    consumer.until(lambda: consumer.find("kept") or consumer.find("given_up"), "its end")
 
-    assert consumer.stop() == 0
-    wait_until(lambda: dead.broker.depth(dead.queue) == 1)
+    assert dead.dead not in consumer.wait_for("declared")["detail"]
+    wait_until(lambda: dead.delayed("10m") == 1)
 
 
 @pytest.mark.needs("broker")

@@ -135,7 +135,7 @@ def test_mq_queue_may_repeat_the_only_queue_of_mq_queues(shop: AppHarness) -> No
 
 def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> None:
     broker, user = shop.first.broker, shop.first.queue
-    broker.add_user(user, "secret", read_write=f"^{shop.first.queue}$")
+    broker.add_user(user, "secret", read_write=f"^({shop.first.queue}|amq.default)")
     try:
         worker = shop.run(TWO, url=broker.url(user, "secret"), refusal_grace=0.1)
         assert worker.exit_code() == Exit.REFUSED

@@ -63,26 +63,3 @@ def test_a_stream_is_refused(harness: WorkerHarness) -> None:
     consumer = harness.start("run")
     assert consumer.exit_code() == Exit.REFUSED
     assert "is a stream" in consumer.find("refused")[0]["detail"]
-
-
-@pytest.mark.needs("broker")
-@pytest.mark.parametrize(
-    "arguments",
-    [
-        {"x_dead_letter_exchange": "not-there"},
-        {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": "not-there"},
-    ],
-)
-def test_missing_dead_letter_target_gets_a_warning(
-    harness: WorkerHarness, arguments: dict[str, str]
-) -> None:
-    declare(harness, x_queue_type="quorum", **arguments)
-    warning = harness.start("run").wait_for("no_dead_letters")
-    assert "names 'not-there', which doesn't exist" in warning["detail"]
-
-
-@pytest.mark.needs("broker")
-def test_queue_without_dead_letter_exchange_gets_a_warning(harness: WorkerHarness) -> None:
-    declare(harness, x_queue_type="quorum")
-    harness.broker.delete(harness.dead)
-    assert harness.start("run").wait_for("no_dead_letters")["queue"] == harness.queue

@@ -1,11 +1,13 @@
 """The broker runs out of memory: publishers are held back, consumers go on."""
 
 import signal
-from typing import Any
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import pytest
 
 from tests.rabbitmq_workers.faults.flow import RATE, Flow
+from tests.support.broker import Broker
 from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
 
@@ -56,24 +58,55 @@ def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
     assert flow.duplicates == 0
 
 
-def test_message_that_fails_during_an_alarm_is_rejected_only_if_its_queue_dead_letters(
+@contextmanager
+def alarm(broker: Broker) -> Iterator[None]:
+    broker.ctl("set_vm_memory_high_watermark", "0")
+    try:
+        yield
+    finally:
+        broker.ctl("set_vm_memory_high_watermark", "0.6")
+
+
+def test_message_that_fails_during_an_alarm_is_rejected_only_on_proof_of_a_route(
     harness: WorkerHarness,
 ) -> None:
-    plain = WorkerHarness(harness.broker)
-    harness.broker.declare(plain.queue)
-    for each in (harness, plain):
-        each.publish(b"reject")
+    broker = harness.broker
+    left_alone, ordered, managed = (WorkerHarness(broker) for _ in range(3))
+    for each in (left_alone, ordered):
+        broker.declare(each.queue, x_queue_type="quorum")
+    broker.declare(left_alone.dead)
+    managed.declare()
+    with broker.channel() as channel:
+        channel.exchange_declare(managed.dead, "fanout")
+        channel.exchange_declare(left_alone.dead, "fanout")
 
-    hinted: dict[str, Any] = {"hint_dead_letters": "broker", "inspect_queue": False}
-    harness.broker.ctl("set_vm_memory_high_watermark", "0")
-    try:
-        managed = harness.start("run", handler="scripted:handle", **hinted)
-        left_alone = plain.start("run", handler="scripted:handle", **hinted)
-        managed.wait_for("given_up")
-        left_alone.wait_for("kept")
-    finally:
-        harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    rejected = {b"reject %d" % number for number in range(20)}
+    hinted = {"hint_dead_letters": "policy", "inspect_queue": False}
+    variables = [{}, hinted, hinted, {"single_active_consumer": True}]
+    queues = [harness, managed, left_alone, ordered]
+    for each in queues:
+        each.publish(*rejected, b"good")
 
-    assert left_alone.stop() == 0
-    wait_until(lambda: harness.dead_letters and harness.broker.depth(plain.queue))
-    plain.end()
+    with alarm(broker):
+        with broker.channel() as channel:
+            channel.exchange_delete(left_alone.dead)  # as the reconciler does after an upgrade
+        *flowing, stopped = workers = [
+            each.start("run", handler="scripted:handle", **more)
+            for each, more in zip(queues, variables, strict=True)
+        ]
+        for worker in flowing:
+            worker.wait_for("finished", body="good")
+        for worker in flowing[:2]:
+            worker.until(lambda worker=worker: len(worker.find("given_up")) == 20, "the rejects")
+        stopped.wait_for("held_up")
+        assert stopped.ask("/readyz")[0] == 503
+
+    stopped.wait_for("finished", body="good")
+    assert stopped.ask("/readyz")[0] == 200
+    for each, worker in zip(queues, workers, strict=True):
+        wait_until(lambda each=each: each.dead_letters >= len(rejected))
+        assert bool(worker.find("given_up")) == (each in (harness, managed))
+    for each in (left_alone, ordered):
+        assert {body for _, body in each.fetch(each.dead)} == rejected
+    for each in (left_alone, ordered, managed):
+        each.end()

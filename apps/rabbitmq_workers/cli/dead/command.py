@@ -16,6 +16,7 @@ from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
+from rabbitmq_workers.amqp.requests import NEVER_CREATED
 from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
@@ -30,7 +31,6 @@ from rabbitmq_workers.cli.dead.actions import (
 )
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
-from rabbitmq_workers.consume.inspection import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.options import resolve
@@ -226,9 +226,9 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
 
 
 def _check_not_auto_delete(link: Link, queue: str) -> None:
-    """Raise UnreadableQueueError for an auto-delete queue. It probes like `Inspection`."""
+    """Raise UnreadableQueueError for an auto-delete queue. It probes like `read_queue`."""
     try:
-        link.call(Channel.queue_declare, queue, durable=True, arguments={DEAD_LETTER_KEY: queue})
+        link.call(Channel.queue_declare, queue, durable=True, arguments=NEVER_CREATED)
     except ChannelClosedByBroker as error:
         if "arg 'auto_delete'" in error.reply_text:
             raise UnreadableQueueError(

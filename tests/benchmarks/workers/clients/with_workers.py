@@ -13,7 +13,7 @@ from rabbitmq_workers.cli.main import main
 
 TASK = "handle"
 
-os.environ.update(MQ_URL=URL, MQ_HEALTH_PORT="0")
+os.environ.update(MQ_URL=URL, MQ_HEALTH_PORT="0", MQ_INSPECT_QUEUE="false")  # as under the chart
 app = rabbitmq_workers.App()
 
 

@@ -63,7 +63,7 @@ spec:
             - name: MQ_QUEUE
               value: orders.urgent
             - name: MQ_QUEUES
-              value: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false,"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
+              value: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
             - name: MQ_TIMEOUT
               value: '300'
             - name: PYTHONPATH
@@ -136,7 +136,7 @@ spec:
             - name: MQ_QUEUE
               value: orders.urgent
             - name: MQ_QUEUES
-              value: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false,"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
+              value: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
             - name: MQ_TIMEOUT
               value: '300'
             - name: PYTHONPATH

@@ -48,7 +48,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -150,7 +150,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH

@@ -48,7 +48,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: PATH
@@ -158,7 +158,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: PATH

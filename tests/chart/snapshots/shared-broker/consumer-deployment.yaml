@@ -46,7 +46,7 @@ spec:
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES
-              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
           envFrom:
@@ -106,7 +106,7 @@ spec:
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES
-              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
           envFrom:

@@ -47,7 +47,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -113,7 +113,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT

@@ -48,7 +48,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_RETRIES
               value: '3'
             - name: PATH
@@ -152,7 +152,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
-              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"test":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: MQ_RETRIES
               value: '3'
             - name: PATH

@@ -48,7 +48,7 @@ spec:
             - name: MQ_QUEUE
               value: thumbnails
             - name: MQ_QUEUES
-              value: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":3}}'
+              value: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":3}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -150,7 +150,7 @@ spec:
             - name: MQ_QUEUE
               value: thumbnails
             - name: MQ_QUEUES
-              value: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":3}}'
+              value: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":3}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH

@@ -47,7 +47,7 @@ spec:
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES
-              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -168,7 +168,7 @@ spec:
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES
-              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH

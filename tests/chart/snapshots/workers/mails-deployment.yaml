@@ -53,7 +53,7 @@ spec:
             - name: MQ_QUEUE
               value: mails
             - name: MQ_QUEUES
-              value: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead","MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -183,7 +183,7 @@ spec:
             - name: MQ_QUEUE
               value: mails
             - name: MQ_QUEUES
-              value: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead","MQ_HINT_DEAD_LETTERS":"broker","MQ_INSPECT_QUEUE":false}}'
+              value: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
