@@ -1,11 +1,12 @@
 """What makes deliveries wait for a handler: a partial batch, and MQ_COUNT."""
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from threading import Lock
 from time import monotonic
 
 from rabbitmq_workers.consume.delivery import Delivery
+from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.settings import ConsumerSettings
 
 
@@ -15,7 +16,8 @@ class Backlog:
     A job has up to `batch` deliveries. A partial batch waits `batch_wait` seconds for more.
     """
 
-    def __init__(self, batch: int, batch_wait: float) -> None:
+    def __init__(self, batch: int, batch_wait: float, dispatcher: Dispatcher) -> None:
+        self._dispatcher = dispatcher
         self._batch = batch
         self._batch_wait = batch_wait
         self._ready: deque[Delivery] = deque()
@@ -38,10 +40,21 @@ class Backlog:
 
     def add(self, delivery: Delivery) -> None:
         """Queue a delivery."""
+        # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
+        # dead-letter its whole batch.
+        if delivery.attempt > 1 and not delivery.runs_alone:
+            policy = self._dispatcher.policy(self._dispatcher.find_name(delivery.message))
+            delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
+
         if not self._ready:
             self._batch_deadline = monotonic() + self._batch_wait
         self._ready.append(delivery)
         self._has_alone |= delivery.runs_alone
+
+    def restore_order(self, returned: Iterable[Delivery] = ()) -> None:
+        """Add these deliveries, and put all deliveries into their queue's original order."""
+        for delivery in sorted([*self.clear(), *returned], key=lambda delivery: delivery.place):
+            self.add(delivery)
 
     def take(self, limit: int, allow_partial: bool) -> list[Delivery]:
         """Return the next job, of at most `limit` deliveries, or an empty list."""

@@ -20,7 +20,7 @@ from rabbitmq_workers.consume.delivery import (
 )
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.inspection import Inspection
-from rabbitmq_workers.consume.retries import Split, is_final
+from rabbitmq_workers.consume.retries import Split, divide, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription
@@ -93,7 +93,7 @@ class Consumer(SessionListener, ABC):
         self._failures = FailurePath(
             runner, self.scheduler, self._inspection, self._acks, sender, metrics
         )
-        self._backlog = Backlog(options["batch"], options["batch_wait"])
+        self._backlog = Backlog(options["batch"], options["batch_wait"], runner.dispatcher)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
         """Failed batches that rerun one message at a time, by the running message's tag."""
@@ -180,12 +180,6 @@ class Consumer(SessionListener, ABC):
         return True
 
     def _accept(self, delivery: Delivery) -> None:
-        # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
-        # dead-letter its whole batch.
-        if delivery.attempt > 1:
-            policy = self._dispatcher.policy(self._dispatcher.find_name(delivery.message))
-            delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
-
         if self._needs_backlog:
             self._backlog.add(delivery)
             self._dispatch()
@@ -378,19 +372,17 @@ class Consumer(SessionListener, ABC):
 
     def _settle_job(self, outcomes: list[Outcome]) -> None:
         """Settle the messages of one handler call, or split a batch that has failed as a whole."""
-        failed_batch = []
-        for outcome in outcomes:
-            has_batch_failed = outcome.failure and outcome.failure.is_shared
-            if has_batch_failed and self._must_settle(outcome.delivery):
-                failed_batch.append(outcome)
-                continue
-
+        alone, failed_batch = divide(outcomes)
+        for outcome in alone:
             self.settle(outcome)
             if self._splits and self._must_settle(outcome.delivery):
                 self._continue_split(outcome)
 
-        if failed_batch:
+        if failed_batch and self._must_settle(failed_batch[0].delivery):
             self._split(failed_batch)
+        else:
+            for outcome in failed_batch:
+                self.settle(outcome)
 
     def _must_settle(self, delivery: Delivery) -> bool:
         """Return True unless the delivery's session has ended, or `hand_over` gave it back."""
@@ -421,13 +413,20 @@ class Consumer(SessionListener, ABC):
             self._advance(split)
 
     def _advance(self, split: Split) -> None:
-        for outcome in split.give_up():
+        step = split.advance(self._awaits_retry)
+        for outcome in step.failed:
             self.settle(outcome)
+        for delivery in step.behind_retry:
+            self._backlog.add(delivery)
 
-        if split.waiting:
-            delivery = split.take()
-            self._splits[delivery.tag] = split
-            self._runner.submit([delivery])
+        if step.alone:
+            self._splits[step.alone.tag] = split
+            self._runner.submit([step.alone])
+
+    @property
+    def _awaits_retry(self) -> bool:
+        """True if nothing may run until a failed message has had its retry."""
+        return False
 
     def _set_timer(self) -> None:
         """Dispatch again when a partial batch is due."""

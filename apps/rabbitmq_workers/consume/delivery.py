@@ -27,7 +27,7 @@ class Delivery(NamedTuple):
     runs_alone: bool = False
     """True if it must not share a batch."""
     first_tag: int = 0
-    """The message's first tag in this session, if `OrderedBatchConsumer` has nacked it since."""
+    """The message's first tag in this session, if it has come back for an ordered retry."""
 
     @property
     def tag(self) -> int:

@@ -7,7 +7,6 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.consume.delivery import Delivery, identity
-from rabbitmq_workers.consume.retries import Split
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
@@ -69,12 +68,9 @@ class OrderedBatchConsumer(SingleActiveConsumer):
         if not (self._due_at or self._nacked):
             super()._dispatch()
 
-    def _advance(self, split: Split) -> None:
-        """If a message that ran alone awaits a retry, the rest wait behind it, without failing."""
-        if self._due_at:
-            while split.waiting:
-                self._backlog.add(split.take())
-        super()._advance(split)
+    @property
+    def _awaits_retry(self) -> bool:
+        return bool(self._due_at)
 
     def _hold(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         if self._draining:
@@ -86,8 +82,9 @@ class OrderedBatchConsumer(SingleActiveConsumer):
 
     def _nack(self, tags: Container[int]) -> None:
         """Give these messages of the backlog back to the broker, in their original order."""
+        self._backlog.restore_order()
         nacked = []
-        for delivery in self._empty_backlog():
+        for delivery in self._backlog.clear():
             if delivery.tag in tags:
                 nacked.append(delivery)
             else:
@@ -97,19 +94,14 @@ class OrderedBatchConsumer(SingleActiveConsumer):
         self._nacked = Nacked(nacked)
 
     def _restore_order(self, nacked: Nacked) -> None:
-        deliveries = self._empty_backlog()
-        for delivery in deliveries:
-            self._backlog.add(delivery)
+        self._backlog.restore_order()
+        deliveries = list(self._backlog)
         self._nacked = None
 
         # If this worker ends, a quorum queue redelivers in the order of the latest deliveries. So
         # if later messages came first, have everything delivered again, unless nacks would count.
         if len(deliveries) > nacked.count and self._acks.last_session.version >= FREE_NACKS_SINCE:
             self._nack({delivery.tag for delivery in deliveries})
-
-    def _empty_backlog(self) -> list[Delivery]:
-        """Remove the messages from the backlog, and return them in their original order."""
-        return sorted(self._backlog.clear(), key=lambda delivery: delivery.place)
 
 
 class Nacked:

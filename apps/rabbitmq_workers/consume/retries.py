@@ -2,6 +2,7 @@
 
 import logging
 from collections import deque
+from typing import NamedTuple
 
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.message import Result
@@ -70,6 +71,26 @@ def _format_duration(seconds: float) -> str:
     return f"{seconds / 3600:.0f} h"
 
 
+def divide(outcomes: list[Outcome]) -> tuple[list[Outcome], list[Outcome]]:
+    """Return the outcomes that are a message's own, and those of a batch that failed as a whole."""
+    own: list[Outcome] = []
+    shared: list[Outcome] = []
+    for outcome in outcomes:
+        (shared if outcome.failure and outcome.failure.is_shared else own).append(outcome)
+    return own, shared
+
+
+class SplitStep(NamedTuple):
+    """What happens next to the messages of a failed batch."""
+
+    failed: list[Outcome]
+    """These fail with the batch's error, without running."""
+    behind_retry: list[Delivery]
+    """These go back to the backlog, without failing."""
+    alone: Delivery | None
+    """This one runs now. None ends the split."""
+
+
 class Split:
     """Runs the messages of a failed batch again, one after another, within the same attempt.
 
@@ -96,7 +117,15 @@ class Split:
         """Count consecutive failures, given the result of a message that ran alone."""
         self._failures = self._failures + 1 if result.failed else 0
 
-    def give_up(self) -> list[Outcome]:
+    def advance(self, awaits_retry: bool) -> SplitStep:
+        """Take the next step. With `awaits_retry`, the rest may not overtake a failed message."""
+        if awaits_retry:
+            return SplitStep([], [self._take() for _ in range(len(self.waiting))], None)
+
+        failed = self._give_up()
+        return SplitStep(failed, [], self._take() if self.waiting else None)
+
+    def _give_up(self) -> list[Outcome]:
         """After too many failures in a row, remove and return the messages that won't run alone."""
         if self._failures < self._max_failures:
             return []
@@ -114,7 +143,7 @@ class Split:
             )
         return failed
 
-    def take(self) -> Delivery:
+    def _take(self) -> Delivery:
         """Return the next message, without the changes that the handler has made to it."""
         delivery = self.waiting.popleft().delivery
         message = delivery.as_received()

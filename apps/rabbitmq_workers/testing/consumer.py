@@ -1,6 +1,5 @@
 """One queue of a MemoryBroker: a loop over the worker's own dispatch and retry policy."""
 
-from collections import deque
 from dataclasses import dataclass, field
 from itertools import count
 from typing import NamedTuple
@@ -8,9 +7,10 @@ from typing import NamedTuple
 from pika import spec
 
 from rabbitmq_workers import headers
+from rabbitmq_workers.consume.backlog import Backlog
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
-from rabbitmq_workers.consume.retries import Split, is_final
+from rabbitmq_workers.consume.retries import Split, divide, is_final
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt, copy_for_attempt
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
@@ -128,14 +128,14 @@ class MemoryConsumer:
         self._dead_letter_route = consumer.dead_letter_route
         self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
 
-        self.ready: deque[Delivery] = deque()
+        self.ready = Backlog(self._batch, 0.0, self._dispatcher)
         self._tags = count(1)
         self._histories: dict[int, MessageResult] = {}
         """The history of each unsettled delivery, by tag."""
 
     def add(self, history: MessageResult) -> None:
         """Put a new message at the tail."""
-        self.ready.append(self._create_delivery(history.message, history))
+        self.ready.add(self._create_delivery(history.message, history))
 
     def consume(self, caller: Caller) -> list[MessageResult]:
         """Make at most one call per ready message. Returns the histories of new dead letters."""
@@ -144,12 +144,7 @@ class MemoryConsumer:
             if not self.ready:
                 break
 
-            outcomes = self._handle(self._take_batch(), caller)
-            retries = [retry for outcome in outcomes if (retry := self._settle(outcome))]
-            if self._keeps_order:
-                self.ready.extendleft(reversed(retries))
-            else:
-                self.ready.extend(retries)
+            self._handle(self.ready.take(self._batch, allow_partial=True), caller)
 
         return [history for history in histories if history.dead]
 
@@ -167,34 +162,37 @@ class MemoryConsumer:
         copy.attempt = headers.read_count(copy.headers, headers.RETRIES) + 1
         return Delivery(None, method, properties.encoded, copy.body, copy.attempt, copy)
 
-    def _take_batch(self) -> list[Delivery]:
-        size = min(self._batch, len(self.ready))
-        return [self.ready.popleft() for _ in range(size)]
-
-    def _handle(self, batch: list[Delivery], caller: Caller) -> list[Outcome]:
+    def _handle(self, batch: list[Delivery], caller: Caller) -> None:
         """Call the handler, and look for the bad messages of a batch that fails as a whole."""
-        outcomes, shared = [], []
-        for outcome in self._call(batch, caller):
-            if outcome.failure and outcome.failure.is_shared:
-                shared.append(outcome)
-            else:
-                outcomes.append(outcome)
+        own, shared = divide(self._call(batch, caller))
+        has_retry = self._settle_all(own)
         if not shared:
-            return outcomes
+            return
 
-        policy = self._dispatcher.policy(shared[0].handler)
-        split = Split(self._queue, shared, policy, self._keeps_order)
-        outcomes += split.give_up()
-        while split.waiting:
-            [alone] = self._call([split.take()], caller)
-            split.count(alone.result)
-            outcomes += [alone, *split.give_up()]
+        split = Split(
+            self._queue, shared, self._dispatcher.policy(shared[0].handler), self._keeps_order
+        )
+        while True:
+            step = split.advance(awaits_retry=self._is_ordered and has_retry)
+            has_retry |= self._settle_all(step.failed)
+            if step.behind_retry:
+                self.ready.restore_order(step.behind_retry)
+            if step.alone is None:
+                return
 
-            policy = self._dispatcher.policy(alone.handler)
-            if self._is_ordered and alone.failure and not is_final(alone, policy):
-                rest = [split.take() for _ in range(len(split.waiting))]
-                self.ready.extendleft(reversed(rest))  # They wait behind this message's retry.
-        return outcomes
+            [outcome] = self._call([step.alone], caller)
+            split.count(outcome.result)
+            has_retry |= self._settle_all([outcome])
+
+    def _settle_all(self, outcomes: list[Outcome]) -> bool:
+        """Record attempts, and queue their retries. Returns True if there are any."""
+        retries = [retry for outcome in outcomes if (retry := self._settle(outcome))]
+        if self._keeps_order and retries:
+            self.ready.restore_order(retries)
+        else:
+            for retry in retries:
+                self.ready.add(retry)
+        return bool(retries)
 
     def _call(self, batch: list[Delivery], caller: Caller) -> list[Outcome]:
         invocation, taken, failures = self._dispatcher.route([each.message for each in batch])
@@ -236,7 +234,8 @@ class MemoryConsumer:
             raise RuntimeError(reason) from error
 
         retry = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt + 1, due_at=0.0))
-        return self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
+        copy = self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
+        return copy._replace(first_tag=delivery.place)
 
 
 def _is_intended(error: BaseException) -> bool:

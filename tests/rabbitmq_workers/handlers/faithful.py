@@ -23,6 +23,12 @@ def many(messages: list[Message]) -> None:
         logs.event("taken", id=message.id)
 
 
+def calls(messages: list[Message]) -> None:
+    """Log which messages share a call, and fail with the first bad one."""
+    logs.event("called", ids=[message.id for message in messages])
+    many(messages)
+
+
 def note(message: Message) -> None:
     """Log a message's fields. Timestamps in headers get a placeholder, so runs compare equal."""
     headers = json.loads(json.dumps(dict(message.headers), default=lambda _time: "a time"))
@@ -49,6 +55,8 @@ def act(message: Message) -> None:
             raise ValueError("as told")
         case b"fail once" if not message.repeated:
             raise ValueError("the first time")
+        case b"fail first" if message.attempt == 1:
+            raise ValueError("the first attempt")
         case b"fail twice" if message.attempt < 3:
             raise ValueError("the first two times")
         case b"exit":

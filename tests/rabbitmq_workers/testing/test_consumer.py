@@ -34,6 +34,8 @@ class Scenario:
     settings: dict[str, Any] = field(default_factory=dict)
     retries: int = DELIVERY_LIMIT
     headers: dict[str, Any] = field(default_factory=dict)
+    calls: str = ""
+    """The numbers of the messages in each call of the handler `calls`."""
 
     @property
     def messages(self) -> list[Message]:
@@ -58,6 +60,7 @@ class History:
     handled: dict[str, int]
     dead: dict[str, dict[str, Any]]
     failures: dict[str, int]
+    calls: str
 
 
 SCENARIOS = {
@@ -69,6 +72,20 @@ SCENARIOS = {
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
     "headers": Scenario(("fail twice", "reject"), headers={"kind": "x", "n": 7}),
+    "an ordered batch with a bad message": Scenario(
+        ("ok", "fail", "ok"),
+        "calls",
+        {"batch": 3, "batch_wait": 60, "single_active_consumer": True},
+        retries=1,
+        calls="123 1 2 3",
+    ),
+    "a batch whose first attempts fail": Scenario(
+        ("fail first",) * 3,
+        "calls",
+        {"batch": 3, "batch_wait": 60},
+        retries=1,
+        calls="123 1 2 3 1 2 3",
+    ),
 }
 
 
@@ -78,8 +95,27 @@ def test_memory_broker_and_fake_queue_match_real_broker(
     scenario: Scenario, harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     expected = run_in_memory(deliver, scenario, caplog)
-    assert run_in_memory(consume, scenario, caplog) == expected
-    assert run_on_broker(scenario, harness, expected) == expected
+    assert expected.calls == scenario.calls
+    on_fake_queue = run_in_memory(consume, scenario, caplog)
+    on_broker = run_on_broker(scenario, harness, expected)
+
+    for history in (expected, on_fake_queue, on_broker):
+        if scenario.settings.get("single_active_consumer"):
+            keep_only_attempts(history)
+        else:  # A retry may arrive while the rest of its batch still runs one by one.
+            history.calls = " ".join(sorted(history.calls.split()))
+    assert on_fake_queue == expected
+    assert on_broker == expected
+
+
+def keep_only_attempts(history: History) -> None:
+    """An ordered retry is a redelivery, with other headers and log lines than a copy."""
+    history.seen = {
+        id_: sorted((each["attempt"], each["repeated"]) for each in deliveries)
+        for id_, deliveries in history.seen.items()
+    }
+    history.dead = {id_: each["x-attempts"] for id_, each in history.dead.items()}
+    history.failures = {}
 
 
 def run_in_memory(
@@ -94,7 +130,8 @@ def run_in_memory(
             **scenario.settings,
         )
     lines = fields_of(caplog, "seen")
-    course = History(by_id(lines), defaultdict(int), {}, defaultdict(int))
+    calls = describe_calls(fields_of(caplog, "called"))
+    course = History(by_id(lines), defaultdict(int), {}, defaultdict(int), calls)
     for history in consumed.results:
         id_ = str(history.message.id)
         course.handled[id_] += history.results.count(HANDLED)
@@ -102,6 +139,10 @@ def run_in_memory(
         if history.dead:
             course.dead[id_] = plain(history.dead.headers)
     return course
+
+
+def describe_calls(lines: list[dict[str, Any]]) -> str:
+    return " ".join("".join(line["ids"]).replace("a-", "") for line in lines)
 
 
 def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, Any]]:
@@ -131,6 +172,7 @@ def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History)
         {id_: sum(line["id"] == id_ for line in handled) for id_ in expected.handled},
         {id_: renamed(headers, harness.queue) for id_, headers in dead.items()},
         {id_: sum(line["id"] == id_ for line in failed) for id_ in expected.failures},
+        describe_calls(consumer.find("called")),
     )
 
 
