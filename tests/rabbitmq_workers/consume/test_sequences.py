@@ -39,6 +39,7 @@ KINDS = ("good", "slow 0.05", "flaky", "later", "bad", "slow-bad 0.1", "reject",
 ALWAYS_FAIL = ("bad", "slow-bad", "reject", "odd", "hang", "crash")
 FAIL_ONCE = ("flaky", "later")
 DELIVERY_LIMIT = 5
+NEAR_DEFAULT_LIMIT = 15
 CRASHES_UNTIL_ISOLATED = 4
 MAX_COSTLY = 2
 """The most crashing, hanging or long messages in one sequence, because each takes seconds."""
@@ -66,6 +67,8 @@ class ConsumerMachine(RuleBasedStateMachine):
         self.dead: dict[str, bool] = {}
         """For each dead letter, whether the broker's delivery limit caused it."""
         self.interruptions = 0
+        self.survivable = DELIVERY_LIMIT
+        """The most interruptions that make no dead letter of a good message."""
         self.costly = 0
         self.has_alarm = False
         self.had_alarm = False
@@ -76,19 +79,29 @@ class ConsumerMachine(RuleBasedStateMachine):
         retries=st.integers(0, 2),
         backoff=st.sampled_from([0, 0.2]),
         keeps_order=st.booleans(),
+        is_own_queue=st.booleans(),
     )
-    def configure(self, handler: str, keeps_order: bool, **variables: Any) -> None:
+    def configure(
+        self, handler: str, keeps_order: bool, is_own_queue: bool, **variables: Any
+    ) -> None:
         self.variables = {"handler": f"scripted:{handler}", "timeout": 1, **variables}
+        arguments = {"x_queue_type": "quorum", "x_delivery_limit": DELIVERY_LIMIT}
         if handler == "handle_batch":
             self.variables["batch"] = 4
-        elif keeps_order:  # Not with batches: a crash could then dead-letter good messages.
+        if keeps_order:
             self.variables |= {"single_active_consumer": True, "concurrency": 1}
-            self.harness.replace_queue(
-                x_queue_type="quorum",
-                x_delivery_limit=DELIVERY_LIMIT,
-                x_single_active_consumer=True,
-            )
+            arguments["x_single_active_consumer"] = True
+
+        if is_own_queue:  # It has no route and no other queues, and RabbitMQ's default limit.
+            del arguments["x_delivery_limit"]
+            self.harness.end()
+            self.harness.broker.declare(self.harness.queue, **arguments)
+            self.survivable = NEAR_DEFAULT_LIMIT - 1
+        else:
+            self.harness.replace_queue(**arguments)
+
         self.start()
+        self.workers[-1].until(lambda: self.workers[-1].ask("/readyz")[0] == 200, "readiness")
 
     def start(self, **overrides: Any) -> None:
         variables = self.variables | overrides
@@ -128,7 +141,9 @@ class ConsumerMachine(RuleBasedStateMachine):
     def publish_costly_among_good(self, kind: str) -> None:
         self.costly += 1
         if kind == "crash":
-            self.interruptions += CRASHES_UNTIL_ISOLATED
+            # An ordered batch can't isolate a message, so the whole batch reaches the limit.
+            is_shared = {"batch", "single_active_consumer"} <= self.variables.keys()
+            self.interruptions += self.survivable + 1 if is_shared else CRASHES_UNTIL_ISOLATED
         self.publish(["slow 0.05", "good", kind, "good", "slow 0.05"])
 
     @precondition(lambda self: not self.has_alarm)
@@ -204,8 +219,10 @@ class ConsumerMachine(RuleBasedStateMachine):
             self.restart_if_crashed()
             with keep_raw_properties():
                 for properties, body in self.harness.fetch(self.harness.dead):
-                    reason = (properties.headers or {}).get("x-last-death-reason")
-                    self.dead[body.decode()] = reason == "delivery_limit"
+                    headers = properties.headers or {}
+                    is_near_limit = "delivery limit" in headers.get("x-exception-message", "")
+                    is_over_limit = headers.get("x-last-death-reason") == "delivery_limit"
+                    self.dead[body.decode()] = is_near_limit or is_over_limit
             return self.due_at.keys() - self.handled() - self.dead.keys()
 
         try:
@@ -216,7 +233,7 @@ class ConsumerMachine(RuleBasedStateMachine):
     def check_no_good_one_is_dead(self) -> None:
         may_fail = ALWAYS_FAIL if self.variables["retries"] else ALWAYS_FAIL + FAIL_ONCE
         for body, is_over_limit in self.dead.items():
-            is_excused = is_over_limit and self.interruptions > DELIVERY_LIMIT
+            is_excused = is_over_limit and self.interruptions > self.survivable
             assert body.startswith(may_fail) or is_excused, body
 
     def check_none_is_early(self) -> None:
