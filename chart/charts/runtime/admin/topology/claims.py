@@ -26,6 +26,7 @@ from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.objects import QueueGroup, delay_target, main_queue
 from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
+from admin.topology.unrouted import find_dead_letter_exchange, find_users
 
 
 @dataclass
@@ -35,6 +36,8 @@ class OwnedState:
     objects: dict[Key, Body]
     superseded: list[Key] = field(default_factory=list)
     """The policies that an earlier owner made for a queue that is now this release's."""
+    unrouted: list[Key] = field(default_factory=list)
+    """The release's dead-letter exchanges that nothing uses, and that would mislead its workers."""
     consumed: list[Key] = field(default_factory=list)
     """The queues of the release's consumers, owned or not."""
     needed_by_others: set[Key] = field(default_factory=set)
@@ -160,6 +163,32 @@ class _OwnershipResolver:
                 self._own_queues.add(queue)
             else:
                 self._skip_queue(queue)
+
+        if is_unprotected and group.delay_queues and main not in self._state.conflicts:
+            self._withhold_dead_letter_exchange(group)
+
+    def _withhold_dead_letter_exchange(self, group: QueueGroup) -> None:
+        """Keep the workers from rejecting messages that the broker would drop (unrouted.py)."""
+        main, wanted, found = group.main, self._desired.objects, self._actual.objects
+        name = find_dead_letter_exchange(main, wanted)
+        if name is None or name == find_dead_letter_exchange(main, found):
+            return
+
+        exchange = Key("exchange", main.vhost, name)
+        users = find_users(exchange, wanted) - {marks.queue_policy(main, self._owner)}
+        own = {key for key in users if wanted[key].get("destination") == name}
+        is_shared = users != own or (exchange in found and find_users(exchange, found) != own)
+        if is_shared or name != f"{main.name}.dead":
+            message = f"{self._ownership(main)}, and lacks the dead-letter route in the values"
+            adopt = f"queues.{main.name}.adopt"
+            step = f"Set {adopt}: true to take it over, or false to use it as it is."
+            self._refuse(main, message, step)
+            return
+
+        for key in (exchange, *own):
+            self._state.objects.pop(key, None)
+        if exchange in found:
+            self._state.unrouted.append(exchange)
 
     def _skip_settings(self, queue: Key) -> None:
         """Neither declare a queue nor give it a policy."""

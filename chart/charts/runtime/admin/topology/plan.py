@@ -111,7 +111,8 @@ class Plan:
 def make_plan(desired: Desired, actual: Actual) -> Plan:
     """Compare the desired state with the actual one, and return the plan.
 
-    The plan deletes only objects with the release's mark, and policies that the release's replace.
+    The plan deletes only objects with the release's mark, policies that the release's replace, and
+    an exchange whose only use is a binding with that mark.
     """
     owned = resolve_ownership(desired, actual)
     wanted = {**owned.objects, **find_retained(owned.objects, actual, desired.owner)}
@@ -144,7 +145,9 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     policy_exchanges = set(_policy_exchanges(wanted))
     delay_queues = {queue for group in desired.queue_groups for queue in group.delay_queues}
     additions.sort(key=lambda change: _add_rank(change, policy_exchanges, delay_queues))
-    changes = [*additions, *sorted(deletions, key=_delete_rank)]
+    # These come first, since only the binding's mark shows that such an exchange is the release's.
+    unrouted = [Change("delete", key, old=actual.objects[key]) for key in owned.unrouted]
+    changes = [*unrouted, *additions, *sorted(deletions, key=_delete_rank)]
 
     leftovers = {key for key in obsolete if key.kind in ("queue", "vhost")}
     queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *owned.consumed}
