@@ -1,0 +1,131 @@
+"""`make drills`: after an upgrade from 0.6.0, an alarm loses no message of a client's queue."""
+
+import re
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+import yaml
+
+from devcluster.engines.images import build_worker_image, image_values
+from devcluster.progress import Progress
+from devcluster.release.helm import Target
+from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
+from tests.cluster.support.reader import reader
+from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
+from tests.support.old_release import check_out, old_python_image
+
+pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
+
+VERSION_0_6 = "678c8d9d"
+APP = """
+import logging
+
+from rabbitmq_workers import App, Message, Reject
+
+app = App()
+
+
+@app.consumer("owned")
+@app.consumer("orders")
+@app.consumer("unadopted")
+def book(order: int, message: Message) -> None:
+    logging.warning("rejecting", extra={"queue": message.routing_key})
+    raise Reject("no such shop")
+"""
+CLIENT = """
+import os, sys, pika
+
+parameters = pika.URLParameters(os.environ["MQ_URL"])
+parameters.credentials.password = os.environ["MQ_PASSWORD"]
+channel = pika.BlockingConnection(parameters).channel()
+channel.confirm_delivery()
+for queue in sys.argv[2:]:
+    channel.queue_declare(queue, durable=True, arguments={"x-queue-type": "quorum"})
+    for order in range(int(sys.argv[1])):
+        channel.basic_publish("", queue, str(order))
+"""
+QUEUES = ("owned", "orders", "unadopted")
+COUNT = 20
+
+
+@pytest.fixture
+def user(cluster, tmp_path):
+    user = reader(cluster, "client-queue", tmp_path)
+    yield replace(user, target=Target(cluster, "client-queue", "own"))
+    delete_namespace(user.target)
+
+
+def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, monkeypatch):
+    monkeypatch.setenv("OLD", VERSION_0_6)
+    cluster = user.target.cluster
+    old = check_out(user.folder / "old")
+    old_image = build_worker_image(Progress(), old / "apps")
+    cluster.load([old_python_image(old), old_image])
+    (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))
+    (user.folder / "client.py").write_text(CLIENT)
+    (user.folder / "shop.py").write_text(APP)
+    user.run("workers values shop:app > app.yaml")
+
+    upgrade(user, "old/chart -f old-image.yaml --set consumer.enabled=false,producer.enabled=false")
+    run_client(user, 0, "orders", "unadopted")
+    app = "-f app.yaml --set queues.unadopted.adopt=false"
+    upgrade(user, f"old/chart -f old-image.yaml {app}")
+    assert "orders.dead" in rabbitmqctl(user, "list_exchanges name")
+
+    upgrade(user, f"./chart -f {worker_image_values(cluster)} {app}")
+    assert "orders.dead" not in rabbitmqctl(user, "list_exchanges name")
+    user.run("helm test own")
+    rejected = reject_during_an_alarm(user, until=lambda given_up: given_up["owned"] == COUNT)
+    assert rejected == {"owned": COUNT}
+    wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
+
+    for queue in QUEUES:
+        rabbitmqctl(user, f"purge_queue {queue}.dead")
+    upgrade(user, f"./chart -f old-image.yaml {app}")
+    assert reject_during_an_alarm(user) == {}
+    wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
+
+
+def upgrade(user, words):
+    user.run(f"helm upgrade --install own {words} --wait --timeout 10m")
+
+
+def run_client(user, count, *queues):
+    with port_forward(user):
+        page = f"```console\n$ python client.py {count} {' '.join(queues)}\n```\n"
+        user.run_page(page, 0, **administrator_login(user))
+
+
+def rabbitmqctl(user, words):
+    return user.run(f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s {words}")
+
+
+def reject_during_an_alarm(user, until=lambda _given_up: True):
+    """Have every message fail during an alarm. Returns the worker's plain rejects, by queue."""
+    consumer = f"deployment/{FULLNAME}-consumer"
+    pods = "--selector app.kubernetes.io/component=consumer"
+
+    def count(event):
+        lines = user.run(f"kubectl logs --tail=-1 {pods} || true").splitlines()
+        found = (line for line in lines if f'"event": "{event}"' in line)
+        return Counter(re.findall(r'"queue": "(\w+)"', line)[0] for line in found)
+
+    user.run(f"kubectl scale {consumer} --replicas 0")
+    wait_for(lambda: "pod/" not in user.run(f"kubectl get pods {pods} --output name"))
+    run_client(user, COUNT, *QUEUES)
+    rabbitmqctl(user, "set_vm_memory_high_watermark 0")
+    user.run(f"kubectl scale {consumer} --replicas 1")
+
+    wait_for(
+        lambda: count("rejecting") == dict.fromkeys(QUEUES, COUNT) and until(count("given_up"))
+    )
+    given_up = count("given_up")
+    rabbitmqctl(user, "set_vm_memory_high_watermark 0.6")
+    return given_up
+
+
+def count_failed(user, queue):
+    """Count the messages in a queue's dead-letter and delay queues."""
+    rows = re.findall(r"(?m)^(\S+)\t(\d+)$", rabbitmqctl(user, "list_queues name messages"))
+    return sum(int(count) for name, count in rows if name.startswith(f"{queue}.d"))
