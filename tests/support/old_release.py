@@ -7,7 +7,9 @@ from pathlib import Path
 from chartproof.shell import run
 from devcluster import REPOSITORY
 from devcluster.engine import Image
+from devcluster.engines import images
 from devcluster.engines.node.images import offline_python_image
+from devcluster.host.debian import install_missing
 from devcluster.host.programs import Program
 
 FORMAT_1 = "4b523091"
@@ -20,6 +22,18 @@ def old_python_image(old: Path, *requirements: str) -> Image:
     """Return a stand-in for the default Python image of the release in the folder `old`."""
     reference = f"docker.io/library/python:{OLD_PYTHON.version}-slim"
     return offline_python_image(reference, requirements, OLD_PYTHON, old / "chart")
+
+
+def old_worker_image(old: Path) -> Image:
+    """Build the worker image of the release in the folder `old`, on that release's Python."""
+    base = old_python_image(old)
+    install_missing("buildah")
+    run(["buildah", "pull", f"oci-archive:{base.archive}"])
+
+    image = images._image("old-workers", images.context_hash(old / "apps", base.archive.name))
+    options = ["--build-arg", f"PYTHON_IMAGE={base.reference}", "--pull-never"]
+    images._build("buildah", old / "apps", image, options)
+    return image
 
 
 def check_out(folder: Path) -> Path:

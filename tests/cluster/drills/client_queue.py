@@ -7,15 +7,14 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from devcluster.engines.images import build_worker_image, image_values
-from devcluster.progress import Progress
+from devcluster.engines.images import image_values
 from devcluster.release.helm import Target
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.support.old_release import check_out, old_python_image
+from tests.support.old_release import check_out, old_python_image, old_worker_image
 
-pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
+pytestmark = pytest.mark.needs("cluster", "helm4", "packages", "node-engine")
 
 VERSION_0_6 = "678c8d9d"
 APP = """
@@ -60,12 +59,13 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     monkeypatch.setenv("OLD", VERSION_0_6)
     cluster = user.target.cluster
     old = check_out(user.folder / "old")
-    old_image = build_worker_image(Progress(), old / "apps")
+    old_image = old_worker_image(old)
     cluster.load([old_python_image(old), old_image])
     (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))
     (user.folder / "client.py").write_text(CLIENT)
-    (user.folder / "shop.py").write_text(APP)
-    user.run("workers values shop:app > app.yaml")
+    (user.folder / "app").mkdir()
+    (user.folder / "app/shop.py").write_text(APP)
+    user.run("(cd app && workers values shop:app) > app.yaml")
 
     upgrade(user, "old/chart -f old-image.yaml --set consumer.enabled=false,producer.enabled=false")
     run_client(user, 0, "orders", "unadopted")

@@ -5,15 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from chartproof.shell import run
-from devcluster.engines import images
-from devcluster.host.debian import install_missing
 from devcluster.release.helm import Target
 from tests.cluster.support.own_images import FULLNAME
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.old_release import OLD_PYTHON, check_out, old_python_image
+from tests.support.old_release import OLD_PYTHON, check_out, old_python_image, old_worker_image
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages", "node-engine")
 
@@ -58,7 +55,7 @@ def user(cluster, tmp_path):
 
 
 def test_old_image_keeps_working_and_an_old_reconciler_image_is_refused(user, old):
-    image = build_old_worker_image(old)
+    image = old_worker_image(old)
     user.target.cluster.load([image])
     own_image = f"--set workerDefaults.image.repository={image.repository}"
     own_image += f",workerDefaults.image.tag={image.tag},workerDefaults.image.pullPolicy=Never"
@@ -98,17 +95,6 @@ def test_pin_without_a_wheel_is_named_and_loses_nothing(user, old):
 
     wait_for(lambda: booked(user, "3.15") == set(ORDERS))
     assert running_pods(user)[f"{FULLNAME}-broker-0"] == pods[f"{FULLNAME}-broker-0"]
-
-
-def build_old_worker_image(old):
-    base = old_python_image(old, WITHOUT_WHEEL)
-    install_missing("buildah")
-    run(["buildah", "pull", f"oci-archive:{base.archive}"])
-
-    image = images._image("old-workers", images.context_hash(old / "apps", base.archive.name))
-    options = ["--build-arg", f"PYTHON_IMAGE={base.reference}", "--pull-never"]
-    images._build("buildah", old / "apps", image, options)
-    return image
 
 
 def install_with_backlog(user, old, options):
