@@ -129,7 +129,7 @@ class Consumer(SessionListener, ABC):
 
         if not self._wants_deliveries:
             self._requeue([delivery])
-        elif attempt.due_at > time():
+        elif attempt.due_at > time() and not self._failures.is_near_delivery_limit(message):
             self._postpone(delivery, attempt)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.handler, failure.result, 0.0)

@@ -106,6 +106,16 @@ class FailurePath:
             return rejects
         return rejects + headers.read_count(message.headers, headers.ATTEMPTS)
 
+    def is_near_delivery_limit(self, message: Message) -> bool:
+        """Return True if a message has used three quarters of its queue's delivery limit.
+
+        The rest is spare, since the worker may die before the dead letter is confirmed.
+        """
+        limit = self._inspection.delivery_limit
+        if not (limit and message.redelivered):
+            return False
+        return count_failed_deliveries(message) >= limit - limit // 4
+
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """If a message must not reach the handler, fail it and return the failure."""
         message = delivery.message
@@ -117,7 +127,7 @@ class FailurePath:
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
         elif self._is_periodic and _has_lost_too_many_calls(message):
             error = Reject(TOO_MANY_LOST_CALLS)
-        elif message.redelivered and self._is_near_delivery_limit(message):
+        elif self.is_near_delivery_limit(message):
             error = Reject(NEAR_DELIVERY_LIMIT.format(count=count_failed_deliveries(message)))
         else:
             return None
@@ -163,11 +173,6 @@ class FailurePath:
         """Forget everything that is unsettled: the broker redelivers it."""
         self._scheduler.end()
         self._undeclared.clear()
-
-    def _is_near_delivery_limit(self, message: Message) -> bool:
-        """Leave a quarter of the limit, since the worker may die before the copy is confirmed."""
-        limit = self._inspection.delivery_limit
-        return limit is not None and count_failed_deliveries(message) >= limit - limit // 4 > 0
 
     def _has_come_back(self, message: Message) -> bool:
         """Return True if the queue's own route has returned a dead letter of this worker's."""

@@ -200,6 +200,27 @@ def test_cuts_lose_no_rejected_message(own):
         wait_until(lambda: dead.update(bodies(own, own.dead)) or dead == rejected)
 
 
+@pytest.mark.parametrize(
+    "variables",
+    [{"single_active_consumer": True}, {}],
+    ids=["ordered", "without delay queues"],
+)
+def test_cuts_lose_no_retry_that_waits_in_the_worker(own, variables):
+    declare(own, x_delivery_limit=4, x_single_active_consumer=bool(variables))
+    own.broker.declare(own.dead)
+    own.publish(b"bad")
+
+    with closing(FaultProxy(own.broker.amqp_port)) as proxy:
+        worker = start(own, url=proxy.url, backoff=600, reconnect_wait=0.05, **variables)
+        worker.wait_for("finished")
+        for cuts in range(1, 4):
+            proxy.cut()
+            worker.until(lambda n=cuts: worker.metric("redelivered_total") >= n, "a redelivery")
+
+        worker.until(lambda: worker.find("dead_lettered"), "a dead letter", 10)
+    assert bodies(own, own.dead) == [b"bad"]
+
+
 @pytest.mark.slow
 def test_large_rejected_messages_do_not_stop_the_worker(own):
     declare(own)
