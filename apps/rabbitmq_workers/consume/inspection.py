@@ -44,6 +44,8 @@ DECLARED = (
     "The worker has declared {names} for failed messages. Check that none of your policies matches"
     " these names, because a TTL or a length limit would drop the messages. If a policy gives"
     " {queue!r} a dead-letter exchange, set MQ_DEAD_LETTERS=broker and delete the new queues."
+    " If a policy gives it a delivery limit below 16 and no such exchange, repeated crashes can"
+    " still drop messages."
 )
 
 
