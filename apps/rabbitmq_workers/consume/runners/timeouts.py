@@ -99,11 +99,7 @@ class Deadline:
             self._expires_at = monotonic() + seconds
 
     def _finish(self) -> None:
-        """Absorb a pending interrupt, so that it can't hit the runner's own code.
-
-        Cancelling the interrupt instead makes Python 3.11 slow, or hang under a debugger or
-        coverage.
-        """
+        """Absorb a pending interrupt, so that it can't hit the runner's own code."""
         with self._lock:
             self._expires_at = None
             if self._interrupted:

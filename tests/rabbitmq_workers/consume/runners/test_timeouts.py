@@ -150,7 +150,6 @@ print("went on")
 
 
 def test_debugger_works_after_handler_timeout() -> None:
-    """Under a debugger, Python 3.11 hangs if an exception was set on a thread and then cleared."""
     done = subprocess.run(
         [sys.executable, "-c", TRACED], capture_output=True, text=True, timeout=300, check=False
     )
