@@ -87,7 +87,7 @@ def finish_calls(shop: AppHarness, worker: WorkerProcess, count: int) -> None:
 def assert_heartbeats_run(shop: AppHarness, worker: WorkerProcess) -> None:
     for count in range(1, 6):
         publish(shop, "heartbeat", f"beat-{count}")
-        wait_for_count(worker, "succeeded", count, handler="heartbeat")
+        wait_for_count(worker, "succeeded", 1, handler="heartbeat", id=f"beat-{count}")
 
 
 def start_and_cut(shop: AppHarness, proxy: FaultProxy, stale_in: float = DAY) -> WorkerProcess:
@@ -160,6 +160,9 @@ def test_run_with_many_cuts_during_one_call_is_repeated_beside_the_other_handler
         proxy.cut()
         wait_for_count(worker, "connected", cut + 1)
         worker.until(lambda: shop.first.delayed("5s"), "the redelivery in the delay queue", 30)
+        # Otherwise every cut could come before the worker has acknowledged the copy's original.
+        publish(shop, "heartbeat", f"after-cut-{cut}")
+        wait_for_count(worker, "succeeded", 1, id=f"after-cut-{cut}")
     finish_calls(shop, worker, 1)
 
     wait_for_count(worker, "started", 2)
