@@ -9,7 +9,7 @@ import pytest
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render
-from chartproof.chart.values import load_values
+from chartproof.chart.values import load_values, with_value
 from chartproof.errors import InputError
 from tests.support.charts import CHARTS, chart
 from tests.support.inline import write_chart
@@ -458,3 +458,31 @@ def test_separator_and_kind_count_only_at_the_start_of_a_line(tmp_path: Path) ->
     release = render(write_chart(tmp_path / "shop", {"templates/a.yaml": template}))
 
     assert [manifest.kind for manifest in release.manifests] == ["Outer", "Second"]
+
+
+def test_renders_share_the_text_of_crds() -> None:
+    first, second = (render(chart("crds"), {"number": number}) for number in (1, 2))
+    assert first.crds[0].text is second.crds[0].text
+
+
+@pytest.mark.parametrize("depth", [1, 2, 3])
+def test_crds_follow_the_condition_of_a_subchart_at_any_depth(tmp_path: Path, depth: int) -> None:
+    files, folder = {}, ""
+    for level in range(depth):
+        condition = ", condition: sub.enabled" if level == depth - 1 else ""
+        files[f"{folder}Chart.yaml"] = (
+            "{apiVersion: v2, name: sub, version: 1.0.0,"
+            f" dependencies: [{{name: sub, version: 1.0.0{condition}}}]}}"
+        )
+        folder += "charts/sub/"
+    files[f"{folder}Chart.yaml"] = "{apiVersion: v2, name: sub, version: 1.0.0}"
+
+    def names(name: str, *, enabled: bool) -> list[str]:
+        crd = {f"{folder}crds/a.yaml": f"metadata: {{name: {name}}}"}
+        values = with_value({}, (*["sub"] * depth, "enabled"), enabled)
+        return [it.name for it in render(write_chart(tmp_path, files | crd), values).crds]
+
+    assert names("old", enabled=True) == ["old"]
+    assert names("old", enabled=False) == []
+    assert names("old", enabled=True) == ["old"]
+    assert names("edited", enabled=True) == ["edited"]

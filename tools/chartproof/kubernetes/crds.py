@@ -33,13 +33,18 @@ def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definiti
     """Return the first CRD among `documents` that defines a resource's kind, or None."""
     group = group_of(resource.api_version)
     for document in documents:
-        # CRDs are large, so parse only those that can match.
-        if group not in document.text or resource.kind not in document.text:
+        if not _may_define(document.text, group, resource.kind):
             continue
         for spec in _definitions(document):
             if spec.get("group") == group and dig(spec, "names", "kind") == resource.kind:
                 return spec
     return None
+
+
+@lru_cache(maxsize=4096)
+def _may_define(text: str, group: str, kind: str) -> bool:
+    """CRDs are large, so parse only those that can match, and search each of them only once."""
+    return group in text and kind in text
 
 
 def definition_of(release: Release, resource: Manifest) -> Definition | None:

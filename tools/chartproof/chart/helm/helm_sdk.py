@@ -31,6 +31,9 @@ lazy from chartproof.chart.helm.fake_api import looked_up_kinds, serving
 if TYPE_CHECKING:
     from helm_python import Chart, Config
 
+CrdCache = dict[str, Mapping[str, str]]
+"""The CRDs that earlier renders of a chart have read, by the subcharts that were enabled."""
+
 _ANY_CHART = b"{apiVersion: v2, name: chart, version: 0.0.0}"
 
 
@@ -130,14 +133,23 @@ def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool)
         client.push(archive, remote, plain_http=plain_http)
 
 
-def render(archive: bytes, values: Mapping[str, Any], options: RenderOptions) -> Rendered:
+def render(
+    archive: bytes, values: Mapping[str, Any], options: RenderOptions, crds: CrdCache | None = None
+) -> Rendered:
     """Render every template of a chart archive, NOTES.txt among them."""
     archive = whole_numbers.add_conversion(archive, values)
     with _quiet_sdk() as helm, _chart_handle(helm, archive) as chart:
         text = _render_with_capabilities(archive, chart, values, options)
         _check_utf8(text)
-        # Read the CRDs after the render, which drops disabled subcharts.
-        return Rendered(_parse_output(text), {crd["filename"]: crd["data"] for crd in chart.crds})
+        return Rendered(_parse_output(text), _enabled_crds(chart, {} if crds is None else crds))
+
+
+def _enabled_crds(chart: Chart, known: CrdCache) -> Mapping[str, str]:
+    """Return the CRDs of a handle whose render has dropped the disabled subcharts."""
+    subcharts = str(chart.dependencies)
+    if subcharts not in known:
+        known[subcharts] = {crd["filename"]: crd["data"] for crd in chart.crds}
+    return known[subcharts]
 
 
 def render_templates(

@@ -2,12 +2,13 @@
 
 import re
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from functools import lru_cache
 from typing import Any
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk, kube_version
-from chartproof.chart.helm.helm_sdk import Rendered
+from chartproof.chart.helm.helm_sdk import CrdCache, Rendered
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering import schema_errors, template_errors
 from chartproof.chart.rendering.manifest import Manifest
@@ -66,6 +67,7 @@ _RANKS = {kind: rank for rank, kind in enumerate(INSTALL_ORDER)}
 # The pattern starts with a literal, which Python finds much faster than a line's start.
 _SEPARATOR = re.compile(r"---(?<=^---)[ \t]*", re.MULTILINE)
 _NOTES = "/templates/NOTES.txt"
+_Split = Callable[[str], list[str]]
 
 
 class ValuesError(InputError):
@@ -111,16 +113,15 @@ def render(
     rendered = render_files(chart, values, options)
     prefixes = _name_prefixes(chart, values, options)
 
-    def documents(files: Mapping[str, str]) -> Iterator[Manifest]:
+    def documents(files: Mapping[str, str], split: _Split) -> Iterator[Manifest]:
         for source, file in sorted(files.items()):
-            for text in _SEPARATOR.split(file.lstrip()):
-                if text.strip():
-                    yield Manifest(source, text.lstrip(), chart, options.namespace, prefixes)
+            for text in split(file):
+                yield Manifest(source, text, chart, options.namespace, prefixes)
 
     templates = {name: text for name, text in rendered.files.items() if not name.endswith(_NOTES)}
     notes = rendered.files.get(f"{chart.name}{_NOTES}", "")
-    kept = sorted(filter(_is_kept, documents(templates)), key=_rank)
-    crds = tuple(documents(rendered.crds))
+    kept = sorted(filter(_is_kept, documents(templates, _split)), key=_rank)
+    crds = tuple(documents(rendered.crds, _split_once))
     return Release(chart, tuple(kept), crds, notes, values, options, rendered.files)
 
 
@@ -128,7 +129,7 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
     """Render `chart` to raw text. Raises ValuesError, TemplateError or InputError."""
     _check_installable(chart, options)
     try:
-        return helm_sdk.render(chart.archive, values, options)
+        return helm_sdk.render(chart.archive, values, options, _crd_cache(chart))
     except helm_sdk.ValuesRefusedError as error:
         raise ValuesError(schema_errors.explain(str(error), chart)) from error
     except helm_sdk.NotUtf8Error as error:
@@ -138,6 +139,32 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
         is_refusal = template_errors.is_refusal(str(error))
         error_class = ValuesError if is_refusal else TemplateError
         raise template_errors.explain(str(error), chart, error_class) from error
+
+
+def _split(file: str) -> list[str]:
+    return [text.lstrip() for text in _SEPARATOR.split(file.lstrip()) if text.strip()]
+
+
+_split_once = lru_cache(maxsize=256)(_split)
+"""For the files of crds/, which are large, and the same in every render."""
+
+
+def _crd_cache(chart: Chart) -> CrdCache | None:
+    """Return the cache that a chart shares with its rewritten copies.
+
+    Helm tells which subcharts are enabled only two levels deep, so deeper CRDs get no cache.
+    """
+    crds = [name for name in chart.files if "/crds/" in name]
+    if any(name.count("/charts/") > 2 for name in crds):
+        return None
+
+    metadata = [name for name in chart.files if name.endswith(("Chart.yaml", "requirements.yaml"))]
+    return _cache_for(tuple((name, chart.files[name]) for name in (*crds, *metadata)))
+
+
+@lru_cache(maxsize=4)
+def _cache_for(_files: tuple[tuple[str, str], ...]) -> CrdCache:
+    return {}
 
 
 def _check_installable(chart: Chart, options: RenderOptions) -> None:
