@@ -19,7 +19,7 @@ def main() -> None:
     if sys.platform == "win32":
         sys.exit(f"this is Windows: {SUPPORTED_SYSTEMS}; use WSL")
 
-    go_runtime.restart("lint", "coverage", "test")
+    go_runtime.restart("lint", "coverage", "test", "diff")
     # Parsing YAML creates millions of objects but few cycles, so look for cycles less often.
     gc.set_threshold(100_000)
 

@@ -11,15 +11,16 @@ from typing import Any, NamedTuple
 
 from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.case_generation.goals import changes_for, combine
-from chartproof.chart.case_generation.search import Search, failure_key, generate
+from chartproof.chart.case_generation.search import Search, failure_key, generate, render_error
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.unittest_suites import suite_cases
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.reach import Reach
-from chartproof.chart.rendering.template_selection import is_selected
+from chartproof.chart.rendering.template_selection import is_selected, skipping
 from chartproof.diff.change import is_digest
 from chartproof.diff.changed_lines import ChangedLines, Lines
+from chartproof.diff.unaffected import unaffected_templates
 from chartproof.diff.upgrade import render_parsed
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import name_of
@@ -49,6 +50,38 @@ class _Difference(NamedTuple):
     value: str
 
 
+def find_extra_cases(
+    old: Chart, new: Chart, written: Sequence[Case]
+) -> tuple[ExtraCases, list[ExtraCase]]:
+    """Return a finished search, and the cases that it found. Raises InputError.
+
+    First search without the templates that the change can't affect. If the whole old chart fails
+    with one of the resulting cases, search again with all templates.
+    """
+    suites = _suite_cases(old, new)
+    if skipped := unaffected_templates(old, new, [*written, *(it.case for it in suites)]):
+        search = ExtraCases(skipping(old, skipped), skipping(new, skipped), written, suites)
+        found = [*search.find()]
+        if not any(render_error(old, it.case.values, it.case.options) for it in found):
+            return search, found
+
+    search = ExtraCases(old, new, written, suites)
+    return search, [*search.find()]
+
+
+def _suite_cases(old: Chart, new: Chart) -> list[ExtraCase]:
+    """Return the cases of both charts' suites. Raises InputError if a new suite is invalid."""
+    try:
+        old_cases = suite_cases(old.path)
+    except InputError:  # The new chart may fix the invalid suite.
+        old_cases = []
+
+    old_values = [case.values for case in old_cases]
+    added = [case for case in suite_cases(new.path) if case.values not in old_values]
+    cases = (case for case in (*old_cases, *added) if case.expected_failure is None)
+    return [ExtraCase(case, is_realistic=case.values in old_values) for case in cases]
+
+
 @dataclass
 class ExtraCases:
     """Finds the cases that show differences which the charts' own (`written`) cases don't."""
@@ -56,6 +89,7 @@ class ExtraCases:
     old: Chart
     new: Chart
     written: Sequence[Case]
+    suites: Sequence[ExtraCase]
     _tried: list[Case] = field(default_factory=list)
     _known: set[object] = field(default_factory=set)
     _shrunk: int = 0
@@ -78,7 +112,7 @@ class ExtraCases:
         ]
 
     def find(self) -> Iterator[ExtraCase]:
-        """Yield the extra cases. Raises InputError if the new chart has an invalid test suite."""
+        """Yield the extra cases."""
         for case in self.written:
             self._record_differences(case)
 
@@ -86,18 +120,11 @@ class ExtraCases:
         yield from self._generated()
 
     def _from_suites(self) -> Iterator[ExtraCase]:
-        try:
-            old_cases = suite_cases(self.old.path)
-        except InputError:  # The new chart may fix the invalid suite.
-            old_cases = []
-
-        old_values = [case.values for case in old_cases]
-        added = [case for case in suite_cases(self.new.path) if case.values not in old_values]
         templates = self._affected_templates()
-        for case in (*old_cases, *added):
-            is_affected = any(is_selected(self.new, case, template) for template in templates)
-            if is_affected and case.expected_failure is None and self._record_differences(case):
-                yield ExtraCase(case, is_realistic=case.values in old_values)
+        for extra in self.suites:
+            is_affected = any(is_selected(self.new, extra.case, template) for template in templates)
+            if is_affected and self._record_differences(extra.case):
+                yield extra
 
     def _affected_templates(self) -> list[str]:
         """Return the changed templates and those that include them.

@@ -30,7 +30,7 @@ from chartproof.diff.change import (
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
-from chartproof.diff.extra_cases import ExtraCase, ExtraCases
+from chartproof.diff.extra_cases import ExtraCase, ExtraCases, find_extra_cases
 from chartproof.diff.failures import (
     OBJECTS_ADVICE,
     REUSE_VALUES,
@@ -338,8 +338,8 @@ def _rate_chart(comparison: _Comparison) -> Verdict:
         return comparison.verdict(chart_changes)
 
     tried = [pair.old for pair in comparison.pairs if is_readable(pair.old)]
-    extra_cases = ExtraCases(old, new, tried)
-    comparison.compare_extra_cases(extra_cases.find())
+    extra_cases, found = find_extra_cases(old, new, tried)
+    comparison.compare_extra_cases(found)
 
     verdict = comparison.verdict(chart_changes)
     unreached, without_effect = _unexplained_lines(extra_cases, comparison.by_case)

@@ -6,8 +6,14 @@ Any string literal that matches a definition's name counts as an include, as do 
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 
 from chartproof.chart.templates.lexer import DEFINE, STRING, actions
+
+
+def is_partial(file: str) -> bool:
+    """Return whether Helm only reads a file's definitions, and doesn't render the file."""
+    return file.rpartition("/")[2].startswith("_")
 
 
 class Includes:
@@ -17,6 +23,7 @@ class Includes:
         self._templates = templates
         self._definitions: dict[str, list[tuple[str, str]]] = {}
         self._partials: dict[str, set[str]] = {}
+        self._names_in = cache(self._find_names)
         for file, text in templates.items():
             _, *parts = DEFINE.split(text)
             for name, body in zip(parts[::2], parts[1::2], strict=True):
@@ -26,7 +33,7 @@ class Includes:
         """Return the files such as `_helpers.tpl` that a template may include, at any depth."""
         if template not in self._partials:
             files = {file for file, _ in self.definitions(self._templates.get(template, ""))}
-            self._partials[template] = {file for file in files if file.rpartition("/")[2][0] == "_"}
+            self._partials[template] = {file for file in files if is_partial(file)}
         return self._partials[template]
 
     def definitions(self, source: str) -> list[tuple[str, str]]:
@@ -43,11 +50,13 @@ class Includes:
         reached: set[str] = set()
         pending = [source]
         while pending:
-            expressions = (action.rest for action in actions(pending.pop()))
-            for name in set(self._included_names(expressions)) - reached:
+            for name in self._names_in(pending.pop()) - reached:
                 reached.add(name)
                 pending += [body for _, body in self._definitions[name]]
         return reached
+
+    def _find_names(self, source: str) -> set[str]:
+        return set(self._included_names(action.rest for action in actions(source)))
 
     def _included_names(self, expressions: Iterable[str]) -> Iterator[str]:
         literals = (literal for text in expressions for literal in re.findall(STRING, text))
