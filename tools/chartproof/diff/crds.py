@@ -18,6 +18,10 @@ _NARROWED = "definition-narrowed"
 def find_crd_changes(upgrade: Upgrade) -> Iterator[Change]:
     """Yield changes to CRDs, both in crds/ and in templates."""
     releases = upgrade.old, upgrade.new
+    old_texts, new_texts = ([crd.text for crd in (*it.crds, *it.of_kind(CRD))] for it in releases)
+    if old_texts == new_texts and len(upgrade.old.crds) == len(upgrade.new.crds):
+        return  # Parsing large CRDs takes seconds.
+
     old_files, new_files = (_by_label(release.crds) for release in releases)
     for label in old_files.keys() - new_files.keys():
         message = "is removed from crds/ but stays in the cluster"
