@@ -1,16 +1,21 @@
 """The guard refuses an upgrade that changes what RabbitMQ fixed when it created a queue."""
 
 import json
-from contextlib import redirect_stdout
+from contextlib import closing, redirect_stdout
 from io import StringIO
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from admin.common.fixed_settings import change_findings
+from admin.common.management import Management
+from admin.common.settings import Login, Settings
 from admin.guard.__main__ import main
 from chartproof import Chart, Release, RenderOptions, render
 from tests.admin.services import consuming
 from tests.support.deployment import AUTH, Deployment, Values
+from tests.support.management import serving
 from tests.support.reconciler_pod import mounted, pod_spec, write_files
 
 pytestmark = pytest.mark.needs("broker")
@@ -119,6 +124,23 @@ def test_new_queue_and_a_new_retry_type_pass(deployment: Deployment, guard: Guar
     deployment.upgrade(jobs({}))
     assert guard.refusal(jobs({}), jobs(NO_DELAY)) == ""
     assert guard.refusal(jobs(NO_DELAY), jobs({})) == ""
+
+
+@pytest.mark.parametrize(("type_", "is_refused"), [("classic", False), ("quorum", True)])
+def test_argument_that_only_rabbitmq_4_2_took_for_the_queue_can_leave_the_values(
+    tmp_path: Path, type_: str, is_refused: bool
+) -> None:
+    now = {"name": "jobs", "type": type_}
+    before = now | {"arguments": {"x-consumer-timeout": 3_600_000}}
+    for name, queue in {"previous.json": before, "desired.json": now}.items():
+        (tmp_path / name).write_text(json.dumps({"queues": [queue], "exchanges": []}))
+
+    with serving({"/api/queues/%2F/jobs": (200, before)}) as url:
+        settings = Settings(tmp_path, management_url=url)
+        with closing(Management(settings, Login("guest", "guest"))) as api:
+            findings = list(change_findings(api, settings, "chart"))
+
+    assert bool(findings) == is_refused
 
 
 def test_older_difference_blocks_neither_another_change_nor_its_repair(

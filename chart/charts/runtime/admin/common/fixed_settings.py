@@ -16,6 +16,8 @@ from admin.common.settings import Settings
 DEFAULT_TYPES = {"queue": "quorum", "exchange": "direct"}
 RETRY_TYPE = "x-delayed-retry-type"
 """The chart puts this argument into the queue's policy, which can change."""
+ONLY_FOR_QUORUM = ("x-consumer-", "x-delayed-retry-")
+"""RabbitMQ 4.2 took these arguments for any queue. For 4.3, they must leave other types' values."""
 
 
 def change_findings(
@@ -39,7 +41,11 @@ def change_findings(
         actual = _fixed_settings(key, found)
         for name in sorted(wanted.keys() | before.keys()):
             is_in_policy = name == RETRY_TYPE and name not in actual
-            if wanted.get(name) not in (before.get(name), actual.get(name)) and not is_in_policy:
+            is_obsolete = name.startswith(ONLY_FOR_QUORUM) and actual["type"] != "quorum"
+            if is_in_policy or (is_obsolete and name not in wanted):
+                continue
+
+            if wanted.get(name) not in (before.get(name), actual.get(name)):
                 yield _finding(key, name, actual.get(name), wanted.get(name))
 
 
