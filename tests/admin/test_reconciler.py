@@ -294,7 +294,7 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
         ({"policies": {"a": {"pattern": "a", "definition": {"max-size": 5}}}}, "max-size"),
         ({"policies": {"a": {"pattern": "a", "definition": {"max-age": 5}}}}, "HTTP status 500"),
         ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "exchange type 'x-consistent-hash'"),
-        ({"queues": {"a": {"arguments": {"x-max-age": "1D"}}}}, "invalid arg 'x-max-age'"),
+        ({"queues": {"a": {"arguments": {"x-expires": 0}}}}, "invalid arg 'x-expires'"),
         (
             {"queues": {"test": {"bindings": {"amq.match": [{"arguments": {"x-match": "a"}}]}}}},
             "Invalid x-match",

@@ -69,7 +69,6 @@
     {{- end }}
   {{- end }}
 
-  {{- $classicArguments := list "arguments.x-max-priority" "arguments.x-queue-mode" "arguments.x-queue-version" }}
   {{- $supportedTypes := include "rabbitmq-workers.queue.supportedTypes" . | fromJson }}
   {{- range $name, $queue := .facts.queues }}
     {{- $isConsumed := hasKey $.facts.consumers $name }}
@@ -94,17 +93,6 @@
 
       {{- if eq $key "arguments.x-queue-type" }}
         - {{ $path }} is not allowed: set {{ trimSuffix $key $path }}type instead
-      {{- else if and (has $key $classicArguments) (ne $queue.type "classic") }}
-        {{- $isPriority := and (eq $key "arguments.x-max-priority") (eq $queue.type "quorum") }}
-        - {{ $path }} is set, but RabbitMQ accepts it only for classic queues, and {{ $name }} is a
-          {{ $queue.type }} queue.
-        {{- if and $isPriority (gt (int $value) 31) }}
-          Set queues.{{ $name }}.type to classic, because a quorum queue treats all priorities from 31
-          up as equal. See docs/getting-started/own-images.md#priorities
-        {{- else }}
-          Remove it{{ if $isPriority }}, since a quorum queue has 32 priorities without it{{ end }}. If
-          you need it, set queues.{{ $name }}.type to classic, which is not replicated
-        {{- end }}
       {{- else if and (eq $queue.type "quorum") (eq (toString $value) "reject-publish-dlx") }}
         - {{ $path }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a
           quorum queue. Use reject-publish, which refuses new messages, or drop-head, which moves

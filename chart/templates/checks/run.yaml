@@ -57,6 +57,7 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
   {{- if .facts.hasReconciler }}
     {{- include "rabbitmq-workers.checks.topologyNames" . }}
     {{- include "rabbitmq-workers.checks.queues" . }}
+    {{- include "rabbitmq-workers.checks.arguments" . }}
     {{- include "rabbitmq-workers.checks.bindings" . }}
     {{- include "rabbitmq-workers.checks.deadLetterLoops" . }}
     {{- include "rabbitmq-workers.checks.targets" . }}

@@ -34,30 +34,6 @@ def test_broker_accepts_argument_that_render_must_refuse(
     broker.delete(f"silent-{key}")
 
 
-@pytest.mark.needs("broker")
-@pytest.mark.parametrize("type_", ["quorum", "stream"])
-@pytest.mark.parametrize(
-    ("key", "value"), [("x-max-priority", 100), ("x-queue-mode", "lazy"), ("x-queue-version", 2)]
-)
-def test_argument_of_classic_queues_is_refused_on_other_types_as_the_broker_does(
-    render: Render, broker: Broker, type_: str, key: str, value: object
-) -> None:
-    with pytest.raises(AMQPError, match="invalid arg"):
-        broker.declare("refused", **{"x-queue-type": type_, key: value})
-
-    with pytest.raises(ValuesError, match=f"queues.a.arguments.{key} .* queues.a.type to classic"):
-        render({"queues": {"a": {"type": type_, "arguments": {key: value}}}})
-    assert render({"queues": {"a": {"type": "classic", "arguments": {key: value}}}}).manifests
-
-
-@pytest.mark.parametrize(("highest", "advice"), [(31, "Remove it"), (32, "Set queues.test.type")])
-def test_classic_queue_is_advised_first_only_for_more_than_32_priorities(
-    render: Render, highest: int, advice: str
-) -> None:
-    with pytest.raises(ValuesError, match=f"test is a quorum queue. {advice}"):
-        render({"queueDefaults": {"arguments": {"x-max-priority": highest}}})
-
-
 @pytest.mark.parametrize(
     "values",
     [
