@@ -117,6 +117,12 @@ def holding(name: str, *, ready: int = 0, unacked: int = 0, others: int = 0) -> 
     }
 
 
+def leaving(name: str, values: str) -> Series:
+    """The broker's and the reconciler's series of a queue whose messages have all expired."""
+    stuck = series("rabbitmq_reconciler_stuck_messages", job="reconciler", vhost="/", queue=name)
+    return {**holding(name), **queue("messages", values, name), stuck: values}
+
+
 def constant(value: float) -> str:
     """Return a constant series, in promtool's notation."""
     return f"{value}x{MINUTES}"
@@ -458,6 +464,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
 }
 MEMORY_BLIPS = on_one("rabbitmq_alarms_memory_used_watermark", flapping(0, 1))
+PASSING = "3 9 4 4 6 1 " * (MINUTES // 6) + "2"
 FLAPPING_FAULTS: dict[str, tuple[Series, set[str]]] = {
     "memory hovers at its watermark": (
         {**MEMORY_BLIPS, **on_one("rabbitmq_process_resident_memory_bytes", flapping(95, 101))},
@@ -484,6 +491,12 @@ FLAPPING_FAULTS: dict[str, tuple[Series, set[str]]] = {
             "WorkerNotReady",
             "ProducerUnconfirmed",
         },
+    ),
+    "messages pass through a busy delay queue": (leaving("test.delay.5s", PASSING), set()),
+    "messages pass through a client's own delay queue": (leaving("pause", PASSING), set()),
+    "a busy delay queue's messages have stopped leaving": (
+        leaving("test.delay.5s", "3 9 4 " * 33 + "9+9600x21"),
+        {"RabbitMQMessagesStuck"},
     ),
     "memory spiked once": (
         on_one("rabbitmq_alarms_memory_used_watermark", "0x110 1 0x8"),

@@ -166,15 +166,18 @@
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
 # RabbitMQ doesn't export `messages_dlx`, the messages that wait to be dead-lettered, so the reconciler does for the release's
 # queues. Elsewhere, count those that are neither ready nor unacknowledged, unless a delayed retry would count too.
+# In a busy queue, some messages are always on their way out. Their number then also falls, which `resets` detects.
 # A worker counts a kept message once every 10 minutes, so a window of 15 minutes sees it 1.5 times on average.
 - alert: RabbitMQMessagesStuck
   to: queues
   expr: |
-    max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{$reconciler}) > $threshold
+    max by (vhost, queue, route) (
+      rabbitmq_reconciler_stuck_messages{$reconciler}
+      unless resets(rabbitmq_reconciler_stuck_messages{$reconciler}[5m]) > 0
+    ) > $threshold
     or on (vhost, queue) max by (vhost, queue) (
-      $counts_messages{$queues,queue!~$delayedRetryQueues}
-      - $counts_messages_ready{$queues}
-      - $counts_messages_unacked{$queues}
+      $counts_messages{$queues,queue!~$delayedRetryQueues} - $counts_messages_ready{$queues} - $counts_messages_unacked{$queues}
+      unless resets(($counts_messages{$queues} - $counts_messages_ready{$queues} - $counts_messages_unacked{$queues})[5m:30s]) > 0
     ) > $threshold
     or on (queue) round(sum by (queue) (increase(workers_kept_total{$workers}[15m])) / 1.5) > $threshold
   for: 10m

@@ -229,11 +229,13 @@ spec:
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
-            max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{namespace="default",service="orders-reconciler"}) > 0
+            max by (vhost, queue, route) (
+              rabbitmq_reconciler_stuck_messages{namespace="default",service="orders-reconciler"}
+              unless resets(rabbitmq_reconciler_stuck_messages{namespace="default",service="orders-reconciler"}[5m]) > 0
+            ) > 0
             or on (vhost, queue) max by (vhost, queue) (
-              rabbitmq_detailed_queue_messages{job="rabbitmq",queue!~"orders\\.new"}
-              - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"}
-              - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"}
+              rabbitmq_detailed_queue_messages{job="rabbitmq",queue!~"orders\\.new"} - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"} - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"}
+              unless resets((rabbitmq_detailed_queue_messages{job="rabbitmq"} - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"} - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"})[5m:30s]) > 0
             ) > 0
             or on (queue) round(sum by (queue) (increase(workers_kept_total{job="workers"}[15m])) / 1.5) > 0
           for: 10m

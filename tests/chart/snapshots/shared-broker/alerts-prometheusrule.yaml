@@ -61,11 +61,13 @@ spec:
             runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
-            max by (vhost, queue, route) (rabbitmq_reconciler_stuck_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0
+            max by (vhost, queue, route) (
+              rabbitmq_reconciler_stuck_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
+              unless resets(rabbitmq_reconciler_stuck_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}[5m]) > 0
+            ) > 0
             or on (vhost, queue) max by (vhost, queue) (
-              rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~""}
-              - rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
-              - rabbitmq_reconciler_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
+              rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~""} - rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler"} - rabbitmq_reconciler_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
+              unless resets((rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"} - rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler"} - rabbitmq_reconciler_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-reconciler"})[5m:30s]) > 0
             ) > 0
             or on (queue) round(sum by (queue) (increase(workers_kept_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) / 1.5) > 0
           for: 10m
