@@ -436,6 +436,31 @@ def test_missing_or_empty_secret_changes_nothing_for_its_user(
     assert deployment.get("users", "sales") is None
 
 
+@pytest.mark.parametrize(
+    ("username", "password", "reason"),
+    [
+        ("keda", "s3cret\n", "password begins or ends with a newline or space, which KEDA drops"),
+        ("keda\n", "s3cret", "username begins or ends with a newline or space, which KEDA drops"),
+        ("ops:keda", "s3cret", "has a colon"),
+    ],
+)
+def test_login_that_keda_cannot_use_is_refused_and_the_old_one_kept(
+    deployment: Deployment, username: str, password: str, reason: str
+) -> None:
+    values = {"consumer": {"autoscaling": {"type": "keda"}}} | auth(existingSecret="mine")
+    secret = {"password": "a", "worker-password": "w", "erlang-cookie": AUTH["erlangCookie"]}
+    usable = secret | {"scaler-username": "keda", "scaler-password": "old: one"}
+    assert deployment.upgrade(values, {"mine": usable}) == []
+
+    unusable = secret | {"scaler-username": username, "scaler-password": password}
+    (finding,) = deployment.attempt(values, {"mine": unusable})
+
+    assert (finding.severity, finding.subject) == ("error", "broker.auth (scaler)")
+    assert reason in finding.message
+    assert "s3cret" not in repr(finding)
+    assert deployment.broker.answer_to("keda", "old: one", "queues/%2F/test")[0] == 200
+
+
 def test_edited_secret_arrives_without_an_upgrade_and_a_newline_is_reported(
     deployment: Deployment,
 ) -> None:

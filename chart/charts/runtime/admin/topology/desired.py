@@ -12,6 +12,9 @@ from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release
 from admin.topology import imports, marks
 from admin.topology.objects import QueueGroup, build_topology, find_queue_groups
 
+SCALER = "scaler"
+"""The role of the user with which KEDA reads the management API."""
+
 
 @dataclass
 class Desired:
@@ -113,7 +116,12 @@ def _read_login(user: Body, settings: Settings) -> Login | Finding:
         step = "Create it. The user follows within two minutes."
         return Finding("error", WAITING, user["path"], message, step)
 
-    return Login(username or user["username"], password)
+    login = Login(username or user["username"], password)
+    if user["role"] == SCALER and (padded := _padded_parts(login)):
+        message = f"the {padded[0]} begins or ends with a newline or space, which KEDA drops"
+        step = "Store it without that, for example with `printf %s` instead of `echo`."
+        return Finding("error", REFUSED, user["path"], message, step)
+    return login
 
 
 def _check_username(user: Body, login: Login, existing: Body) -> str:
@@ -122,17 +130,20 @@ def _check_username(user: Body, login: Login, existing: Body) -> str:
         return f"the username {login.username} is also that of the user {existing['role']}"
     if login.username == RECONCILER_USER:
         return f"the username {RECONCILER_USER} is the reconciler's"
-    if ":" in login.username and user["role"] == ADMINISTRATOR:
+    if ":" in login.username and user["role"] in (ADMINISTRATOR, SCALER):
         return f"the username {login.username} has a colon, so it can't use the management API"
     return ""
 
 
+def _padded_parts(login: Login) -> list[str]:
+    return [part for part, text in login._asdict().items() if text != text.strip()]
+
+
 def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
-    for part, text in login._asdict().items():
-        if text != text.strip():
-            message = f"the {part} begins or ends with a newline or space, and clients must send it"
-            step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
-            yield Finding("warning", "whitespace", user["path"], message, step)
+    for part in _padded_parts(login):
+        message = f"the {part} begins or ends with a newline or space, and clients must send it"
+        step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
+        yield Finding("warning", "whitespace", user["path"], message, step)
 
 
 def _add_import(desired: Desired, secret: str, text: bytes) -> None:
