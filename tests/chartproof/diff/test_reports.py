@@ -203,3 +203,16 @@ def test_text_report_with_a_huge_list_item_stays_short(tmp_path: Path) -> None:
     fields = (FieldChange(("args",), ["a"], ["a", "b" * 10_000]),)
     verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
     assert len(text_of(verdict)) < 1000
+
+
+def test_text_report_shows_the_changed_line_of_a_short_text(tmp_path: Path) -> None:
+    fields = (FieldChange(("data", "x"), "a\norders.*\nb", "a\norder.*\nb"),)
+    report = text_of(with_change(planted("only-comments").compare(tmp_path), fields=fields))
+    assert "data.x: 1 line removed, 1 added\n         - orders.*\n         + order.*\n" in report
+
+
+def test_text_report_of_a_rewritten_text_stays_short(tmp_path: Path) -> None:
+    fields = (FieldChange(("data", "x"), f"{'a' * 5000}\n" * 50, "b\n" * 50),)
+    report = text_of(with_change(planted("only-comments").compare(tmp_path), fields=fields))
+    assert "+ b\n" in report
+    assert len(report) < 2000

@@ -17,6 +17,7 @@ from chartproof.diff.wording import (
     ROUTINE,
     conclusion,
     entries,
+    first_changed_lines,
     format_cases,
     format_charts,
     format_difference,
@@ -71,7 +72,9 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
 
 
 def _details(change: Change, verdict: Verdict) -> Iterator[str]:
-    yield from map(format_difference, change.fields[:_MAX_DIFFERENCES])
+    for field in change.fields[:_MAX_DIFFERENCES]:
+        yield format_difference(field)
+        yield from (f"  {line}" for line in first_changed_lines(field))
     if len(change.fields) > _MAX_DIFFERENCES:
         yield f"and {len(change.fields) - _MAX_DIFFERENCES} more"
     yield from change.notes

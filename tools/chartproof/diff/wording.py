@@ -192,6 +192,18 @@ def format_difference(field: FieldChange) -> str:
     return f"{name}{old} -> {new}"
 
 
+def first_changed_lines(field: FieldChange) -> Iterator[str]:
+    """Yield the first lines that a multi-line string loses and gains."""
+    if not isinstance(field.old, str):
+        return
+
+    shown = Counter[str]()
+    for line in cut_long_lines(_line_diff(field), _MAX_ITEM_LENGTH):
+        shown[line.mark] += 1
+        if line.mark in (OLD, NEW) and shown[line.mark] <= _MAX_LISTED:
+            yield str(line)
+
+
 def _abbreviate(value: Any) -> str:
     return f'"{value[:8]}..."' if is_digest(value) else truncate(_format_value(value))
 

@@ -40,6 +40,8 @@ says: |
          password: "(hidden)" -> "(hidden, changed)"
   patch  ConfigMap/settings: changes in place
          data[login.conf]: 1 line removed, 1 added
+           - password: (hidden)
+           + password: (hidden) (hidden, changed)
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.spec.containers[web].env[DB_PASSWORD].value: "(hidden)" -> "(hidden, changed)"
   verdict: minor (1 minor, 2 patch)
