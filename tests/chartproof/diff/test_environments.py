@@ -991,3 +991,41 @@ def test_only_a_version_that_is_gone_from_a_registry_is_excused(
         old.write_bytes(archive())
         subprocess.run([HELM4.path(), "push", old, f"oci://{host}"], check=True)
         assert diff().code == 1
+
+
+def write_wrapper() -> None:
+    """Write the ordinary chart `wrapper`, whose package lacks its environments."""
+    subchart = {f"charts/web/{name}": text for name, text in chart_files().items()}
+    chart_yaml = (
+        "apiVersion: v2\nname: wrapper\nversion: 1.0.0\ndependencies: [{name: web, version: 1.0.0}]"
+    )
+    write(Path("wrapper"), {"Chart.yaml": chart_yaml, ".helmignore": "/values-*.yaml", **subchart})
+    set_prod("wrapper")
+
+
+@pytest.mark.parametrize(
+    ("values", "lost"),
+    [({"uploads": ""}, "PersistentVolumeClaim/uploads"), ({"database": "store"}, "StatefulSet/db")],
+)
+def test_edited_environment_of_any_chart_is_blocked_by_lost_storage_until_a_major_bump(
+    diff: Run, values: dict[str, str], lost: str
+) -> None:
+    write_wrapper()
+    commit(HERE)
+    set_prod("wrapper", web=values)
+
+    code, out, _ = diff()
+    assert code == diff("--strict").code == 1
+    assert f"storage is deleted in prod: {lost}\n" in out
+    assert "set the version in wrapper/Chart.yaml to 2.0.0" in out
+
+    replace_in("wrapper/Chart.yaml", "version: 1.0.0\n", "version: 2.0.0\n")
+    assert diff("--strict").code == 0
+
+
+def test_template_that_deletes_storage_does_not_block_an_unedited_environment(diff: Run) -> None:
+    write_wrapper()
+    commit(HERE)
+    replace_in("wrapper/charts/web/templates/web.yaml", "name: uploads", "name: files")
+
+    assert (diff().code, diff("--strict").code) == (0, 1)

@@ -72,8 +72,9 @@ def diff(
     NAME@VERSION with --repo. For several charts, give git:REVISION and their folders, or
     --changed-since in place of OLD.
 
-    An environment goes from its old values to its new values. In a values folder, the command fails
-    if that upgrade would be refused, or would delete a PersistentVolumeClaim or a StatefulSet.
+    An environment goes from its old values to its new values. The command fails if an edit of those
+    values would delete a PersistentVolumeClaim or a StatefulSet. In a values folder, it fails for
+    any upgrade that deletes one, or that would be refused.
     """
     references = references or []
     chosen = CaseSelection(cases or (), files or (), sets or ())

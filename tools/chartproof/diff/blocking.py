@@ -1,7 +1,7 @@
-"""Decides whether an upgrade of a values folder is blocked.
+"""Decides whether the upgrade of an environment is blocked.
 
-Other charts are never blocked. Their maintainers routinely change long-lived Jobs, and the
-version in their Chart.yaml already has another meaning.
+Lost storage blocks any chart. A refusal blocks only a values folder, because the maintainers of
+other charts routinely change long-lived Jobs.
 """
 
 from collections.abc import Collection, Sequence
@@ -16,7 +16,7 @@ from chartproof.semver import Version
 
 @dataclass(frozen=True)
 class Block:
-    """The changes that block a values folder, unless its own version gets a major bump.
+    """The changes that block an upgrade, unless the folder's own version gets a major bump.
 
     `needed` is the version after such a bump, and `is_lifted` means that the folder has it.
     """
@@ -29,11 +29,11 @@ class Block:
 def find_block(
     old: Chart, new: Chart, changes: Sequence[Change], environments: Collection[str]
 ) -> Block | None:
-    """Return the refusals and deletions of storage in a values folder's environments, or None."""
+    """Return the changes that block one of the `environments`, or None."""
     blocking = [
         change
         for change in changes
-        if change.is_refused or deletes_storage(change)
+        if deletes_storage(change) or (change.is_refused and new.download)
         if not change.is_routine and any(case in environments for case in change.cases)
     ]
     if not blocking:

@@ -143,7 +143,7 @@ class Verdict:
 
     @property
     def is_blocked(self) -> bool:
-        """Whether a values folder's upgrade fails or deletes storage, without a major bump."""
+        """Whether a change blocks the upgrade, and no major bump lifts the block."""
         return self.block is not None and not self.block.is_lifted
 
     @property
@@ -207,7 +207,11 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
 
     comparison = _Comparison(old, new, selection or CaseSelection())
     comparison.compare_selected_cases()
-    return _rate_values_folder(comparison) if new.download else _rate_chart(comparison)
+    verdict = _rate_values_folder(comparison) if new.download else _rate_chart(comparison)
+
+    # In other charts, `--strict` covers what an environment loses without being edited.
+    guarded = [pair.new.name for pair in comparison.environments if new.download or pair.is_edited]
+    return replace(verdict, block=find_block(old, new, verdict.changes, guarded))
 
 
 def _require_subcharts(chart: Chart) -> None:
@@ -313,8 +317,7 @@ def _rate_values_folder(comparison: _Comparison) -> Verdict:
 
     # The team passes its values files to every upgrade, so it has no use for `--reuse-values`.
     changes = [change for change in verdict.changes if change.rule != REUSE_VALUES]
-    environments = [pair.new.name for pair in comparison.environments]
-    return replace(verdict, changes=changes, block=find_block(old, new, changes, environments))
+    return replace(verdict, changes=changes)
 
 
 def _with_rollout(change: Change) -> Change:

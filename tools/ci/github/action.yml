@@ -18,7 +18,7 @@ inputs:
   diff:
     description: >-
       Put the upgrade of each changed chart in the job summary.
-      For a values folder, fail if the upgrade would be refused or would delete storage
+      Fail if the upgrade is blocked, for example because an edit of the values deletes storage
     default: "true"
   comment:
     description: Also post it on the pull request, which needs the permission pull-requests write
