@@ -12,11 +12,11 @@ from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError, ValuesError
 from chartproof.chart.values import merge
+from chartproof.diff.aliases import aliased_values
 from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
 from chartproof.diff.invalid import new_violations
 from chartproof.diff.upgrade import Upgrade, render_upgrade
 from chartproof.errors import ChartproofError
-from chartproof.paths import fields
 
 REUSE_VALUES = "reuse-values-fails"
 OBJECTS_ADVICE = (
@@ -81,7 +81,8 @@ def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
     if is_edited or new.values == installed.chart.values:
         return
 
-    values = _coalesced(installed)
+    # Merging the user's values again restores their nulls, and the integer types from --set.
+    values = merge(aliased_values(installed.chart, installed.values), installed.values)
     error = _reuse_error(upgrade, values)
     if error is None:
         return
@@ -129,20 +130,6 @@ def _upgrade_problem(
 def _problem(error: ChartproofError, chart: Chart) -> str:
     """Return an error's text without its location and source line, which unrelated edits change."""
     return format_error(ChartproofError(error.problem), chart)
-
-
-def _coalesced(release: Release) -> dict[str, Any]:
-    """Return all values of a release, with each subchart's defaults under its alias."""
-    values = dict(release.all_values)
-    subcharts = release.chart.subcharts
-    for alias, name in subcharts.items():
-        if alias != name:
-            values[alias] = merge(fields(release.chart.values, name), fields(values, alias))
-
-    for name in set(subcharts.values()) - subcharts.keys():
-        values.pop(name, None)
-    # Merging the user's values again restores their nulls, and the integer types from --set.
-    return merge(values, release.values)
 
 
 @lru_cache(maxsize=4)

@@ -8,6 +8,7 @@ from jsonschema.exceptions import ValidationError
 from jsonschema.validators import validator_for
 
 from chartproof.chart.chart import Chart
+from chartproof.diff.aliases import aliased_defaults
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
 from chartproof.errors import InputError
@@ -37,7 +38,7 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             yield Change("schema-removed", Level.MINOR, VALUES, message, format_path(prefix))
             continue
 
-        defaults = fields(old.values, *prefix), fields(new.values, *prefix)
+        defaults = fields(aliased_defaults(old), *prefix), fields(aliased_defaults(new), *prefix)
         for narrowing in narrowings(before, after, defaults):
             if narrowing.is_certain:
                 rule, level = _RULES.get(narrowing.keyword, "value-narrowed"), Level.MAJOR

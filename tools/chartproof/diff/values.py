@@ -12,6 +12,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.values import paths
 from chartproof.comparison import MISSING, FieldChange, changes, maps
+from chartproof.diff.aliases import aliased_defaults
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.restarts import image_bump
 from chartproof.diff.trial import Outcome, refuses, try_value
@@ -68,7 +69,7 @@ def removed_values_in_use(rated: Iterable[Change], cases: Sequence[Case]) -> Ite
 
 def _defaults(chart: Chart) -> Mapping[str, Any]:
     """Return the defaults without the copies of `global` that Helm gives to each subchart."""
-    values = dict(chart.values)
+    values = dict(aliased_defaults(chart))
     for key in chart.subcharts:
         child = values.get(key)
         if isinstance(child, Mapping):
