@@ -1,6 +1,6 @@
 """Finds changes in values schemas."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from jsonschema import Draft202012Validator
@@ -10,14 +10,19 @@ from jsonschema.validators import validator_for
 from chartproof.chart.chart import Chart
 from chartproof.diff.aliases import aliased_defaults
 from chartproof.diff.change import VALUES, Change, Level
-from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
+from chartproof.diff.schema_comparison import REFUSED, REQUIRED, Narrowing, narrowings
+from chartproof.diff.trial import needs_map
+from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import InputError
 from chartproof.paths import FieldPath, fields, format_path
 
 _RULES = {REFUSED: "value-refused", REQUIRED: "value-required"}
+_ANY = {"$ref": "#/$defs/any"}
+_ANY_VALUES = {**_ANY, "$defs": {"any": {"additionalProperties": _ANY, "items": _ANY}}}
+"""Stands for a missing schema. Unlike with `{}`, users may have set a key without a default."""
 
 
-def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
+def schema_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterator[Change]:
     """Compare the schemas of two charts and their subcharts. Raises InputError for a bad schema."""
     shared = old.subcharts.items() & new.subcharts.items()
     charts: list[tuple[FieldPath, str]] = [((), new.name)]
@@ -29,25 +34,24 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
             continue
 
         before, after = _load_schema(old, old_name), _load_schema(new, name)
-        if before is None:
-            message = "the new schema may reject existing values"
-            yield Change("schema-added", Level.MAJOR, VALUES, message, format_path(prefix))
-            continue
         if after is None:
             message = "the schema is removed, so any value is accepted"
             yield Change("schema-removed", Level.MINOR, VALUES, message, format_path(prefix))
             continue
 
         defaults = fields(aliased_defaults(old), *prefix), fields(aliased_defaults(new), *prefix)
-        for narrowing in narrowings(before, after, defaults):
-            if narrowing.is_certain:
-                rule, level = _RULES.get(narrowing.keyword, "value-narrowed"), Level.MAJOR
-            else:
-                rule, level = "schema-changes", Level.MINOR
-            default = ", and has no default" if narrowing.keyword == REQUIRED else ""
-            path = format_path((*prefix, *narrowing.path))
-            yield Change(rule, level, VALUES, f"{narrowing.describe_narrowing()}{default}", path)
+        stricter = (
+            _rate(narrowing, (*prefix, *narrowing.path), upgrades)
+            for narrowing in narrowings(_ANY_VALUES if before is None else before, after, defaults)
+        )
+        if before is None:
+            level, message = Level.MINOR, "the new schema rejects no value that rendered"
+            if any(change.level > Level.PATCH for change in stricter):
+                level, message = Level.MAJOR, "the new schema may reject existing values"
+            yield Change("schema-added", level, VALUES, message, format_path(prefix))
+            continue
 
+        yield from stricter
         for narrowing in narrowings(after, before, defaults[::-1]):
             # New keys are already reported as added values.
             if narrowing.keyword != REFUSED and narrowing.is_certain:
@@ -55,6 +59,21 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
                 yield Change(
                     "value-widened", Level.MINOR, VALUES, narrowing.describe_widening(), path
                 )
+
+
+def _rate(narrowing: Narrowing, path: FieldPath, upgrades: Sequence[Upgrade]) -> Change:
+    rule, level = _RULES.get(narrowing.keyword, "value-narrowed"), Level.MAJOR
+    message = narrowing.describe_narrowing()
+    allows_map = narrowing.keyword == "type" and "object" in narrowing.narrow
+
+    if not narrowing.is_certain:
+        rule, level = "schema-changes", Level.MINOR
+    elif narrowing.keyword == REQUIRED:
+        message += ", and has no default"
+    elif allows_map and upgrades and needs_map(upgrades[0].old, path):
+        rule, level = "schema-changes", Level.PATCH
+        message += ", but the templates already need a map"
+    return Change(rule, level, VALUES, message, format_path(path))
 
 
 def _load_schema(chart: Chart, name: str) -> Mapping[str, Any] | None:

@@ -1,4 +1,4 @@
-"""Sets a value that the new values.yaml no longer has, to see whether it still has an effect."""
+"""Sets a value to see what a chart does with it, such as a value that values.yaml has lost."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -6,10 +6,12 @@ from enum import IntEnum
 from typing import Any
 
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.values import with_value
+from chartproof.chart.rendering.render import TemplateError
+from chartproof.chart.values import merge, with_value
+from chartproof.diff.aliases import aliased_defaults
 from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
-from chartproof.paths import FieldPath
+from chartproof.paths import FieldPath, dig
 
 _MARKER = "chartproof-trial"
 
@@ -45,6 +47,30 @@ def try_value(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
 def refuses(upgrade: Upgrade, path: FieldPath, value: Any) -> bool:
     """Return whether the new chart fails with a value."""
     return _bodies_with(upgrade.new, path, value) is None
+
+
+def needs_map(release: Release, path: FieldPath) -> bool:
+    """Return whether the templates crash unless a value is a map. `path` is as in a `Narrowing`.
+
+    Try the empty value of each other type, since `if` and `with` let those pass most easily.
+    """
+    defaults, values = aliased_defaults(release.chart), release.values
+    for depth in range(len(path)):  # Turn on the features that the value belongs to.
+        if dig(defaults, *path[:depth], "enabled") is False:
+            values = with_value(values, (*path[:depth], "enabled"), value=True)
+
+    def crashes(values: Mapping[str, Any]) -> bool:
+        try:
+            render_parsed(release.chart.without_schema, values, release.options)
+        except ChartproofError as error:
+            return isinstance(error, TemplateError)
+        return False
+
+    # A null removes a default, so the schema never sees it.
+    samples: list[Any] = ["", False, 0, [], *([None] if dig(defaults, *path) is None else [])]
+    for step in reversed(path):
+        samples = [[it] if step == "[]" else {step: it} for it in samples]
+    return not path or (all(crashes(merge(values, it)) for it in samples) and not crashes(values))
 
 
 def _bodies(release: Release) -> list[Mapping[str, Any]]:

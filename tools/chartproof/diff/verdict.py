@@ -438,8 +438,8 @@ def _compare_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list
     default_changes = list(value_changes(old, new, upgrades[:_MAX_TRIAL_CASES]))
     # A removed or retyped key also narrows the schema. Report it only once.
     reported = {change.field for change in default_changes if change.rule in _REPORTED_ONCE}
-    schema = [change for change in schema_changes(old, new) if not _is_reported(change, reported)]
-    return default_changes + schema
+    schema = schema_changes(old, new, upgrades)
+    return default_changes + [change for change in schema if not _is_reported(change, reported)]
 
 
 def _is_reported(change: Change, reported: set[str]) -> bool:
