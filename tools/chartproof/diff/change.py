@@ -71,7 +71,8 @@ class Change:
 
     `subject` is `Kind/name`, `values` or `Chart.yaml`, and `field` is a path in it. `fields` and
     `notes` give details. `is_refused` means that the upgrade fails. `is_routine` means that every
-    upgrade of the old chart does this, even to the same version.
+    upgrade of the old chart does this, even to the same version. `is_from_version` means that the
+    chart's new version number is enough to cause it.
     """
 
     rule: str
@@ -84,6 +85,7 @@ class Change:
     cases: tuple[str, ...] = ()
     is_refused: bool = False
     is_routine: bool = False
+    is_from_version: bool = False
 
     def as_routine(self) -> Change:
         """Mark the change as routine, so that it needs no version bump.
@@ -122,13 +124,15 @@ def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]
 
 def _sort_key(change: Change) -> tuple[object, ...]:
     location = change.subject, change.field
-    return not change.is_refused, -change.level, change.rule, location, change.message
+    importance = not change.is_refused, -change.level, change.is_from_version
+    return importance, change.rule, location, change.message
 
 
 def merge_key(change: Change) -> tuple[str, ...]:
     """Return what identifies a change across cases."""
     rule = f"routine {change.rule}" if change.is_routine else change.rule
-    return rule, change.subject, change.field, change.message, *differences_of(change)
+    cause = "version" if change.is_from_version else ""
+    return rule, cause, change.subject, change.field, change.message, *differences_of(change)
 
 
 def differences_of(change: Change) -> Iterator[str]:

@@ -112,6 +112,7 @@ def format_json(verdict: Verdict) -> str:
                 "message": change.message,
                 "isRefused": change.is_refused,
                 "isRoutine": change.is_routine,
+                "isFromVersion": change.is_from_version,
                 "cases": list(change.cases),
                 "differences": [_difference_as_json(field) for field in change.fields],
                 "notes": list(change.notes),

@@ -21,7 +21,7 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 
 IMAGE_CHANGES = "image-changes"
 _GOES_STALE = "configuration-goes-stale"
-_PODS_REPLACED = "pods-replaced"
+_PODS_REPLACED, _FOLLOW_LATER = ROLLOUTS = "pods-replaced", "pods-follow-later"
 _TAG_SUFFIX = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
@@ -126,13 +126,12 @@ def _describe_rollout(workload: Resource) -> tuple[str, str]:
     field = "strategy" if kind == "Deployment" else "updateStrategy"
     strategy = dig(workload.body, "spec", field, "type")
 
-    later = "pods-follow-later"
     if kind == "CronJob":
-        return later, "its next run uses the new template"
+        return _FOLLOW_LATER, "its next run uses the new template"
     if kind in ("ReplicaSet", "ReplicationController"):
-        return later, "its pods keep running; only new pods use the new template"
+        return _FOLLOW_LATER, "its pods keep running; only new pods use the new template"
     if strategy == "OnDelete":
-        return later, "its pods keep running until someone deletes them (OnDelete)"
+        return _FOLLOW_LATER, "its pods keep running until someone deletes them (OnDelete)"
 
     count = dig(workload.body, "spec", "replicas")
     if kind == "DaemonSet" or count is None:

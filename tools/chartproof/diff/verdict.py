@@ -49,6 +49,7 @@ from chartproof.diff.secrets import added_strings, collect_secrets, without_know
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import removed_values_in_use, value_changes
 from chartproof.diff.values_alone import find_lost_storage, try_upgrade, values_alone
+from chartproof.diff.version_bump import split_by_version
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
@@ -523,7 +524,7 @@ def _compare_case(
         return _Outcome(changes=[failure], needs_advice=needs_advice)
 
     changes = [change for check in (*OBJECT_CHECKS, *RELEASE_CHECKS) for change in check(upgrade)]
-    changes += _routine_changes(upgrade)
+    changes = [*split_by_version(changes, upgrade), *_routine_changes(upgrade)]
     return _Outcome(upgrade, [change for change in changes if not is_refreshed(change, upgrade)])
 
 

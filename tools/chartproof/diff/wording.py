@@ -11,6 +11,7 @@ from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.blocking import Block
 from chartproof.diff.change import Change, Level, differences_of, is_digest
 from chartproof.diff.failures import OBJECTS_ADVICE, REUSE_VALUES
+from chartproof.diff.restarts import ROLLOUTS
 from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.values_alone import VALUES_ALONE
 from chartproof.diff.verdict import Verdict
@@ -145,7 +146,10 @@ def entries(verdict: Verdict) -> list[Change]:
     """Return the changes to print, with one entry for all objects that change in the same way."""
     groups: dict[tuple[object, ...], list[Change]] = {}
     for change in verdict.changes:
-        key = change.rule, change.level, change.field, change.message, *differences_of(change)
+        key: tuple[object, ...] = change.rule, change.level, change.field, change.message
+        key += tuple(differences_of(change))
+        if change.is_from_version:
+            key = (change.message if change.rule in ROLLOUTS else "",)
         groups.setdefault(key, []).append(change)
     return [*map(_merge_group, groups.values())]
 
@@ -157,9 +161,19 @@ def _merge_group(changes: Sequence[Change]) -> Change:
         notes = tuple(f"{change.subject}: {note}" for change in changes for note in change.notes)
 
     subjects = list(dict.fromkeys(change.subject for change in changes))
-    subject = ", ".join(subjects) if first.level is Level.MAJOR else _format_abridged(subjects)
+    lists_all = first.level is Level.MAJOR or (first.is_from_version and first.rule in ROLLOUTS)
+    subject = ", ".join(subjects) if lists_all else _format_abridged(subjects)
     cases = dict.fromkeys(case for change in changes for case in change.cases)
-    return replace(first, subject=subject, notes=notes, cases=tuple(cases))
+    merged = replace(first, subject=subject, notes=notes, cases=tuple(cases))
+    if not first.is_from_version:
+        return merged
+
+    count = len({(change.subject, field.path) for change in changes for field in change.fields})
+    effect = "1 field changes" if count == 1 else f"{count} fields change"
+    effect = first.message if first.rule in ROLLOUTS else effect
+    return replace(
+        merged, message=f"{effect} because of the new chart version", fields=(), notes=()
+    )
 
 
 def format_place(change: Change) -> str:

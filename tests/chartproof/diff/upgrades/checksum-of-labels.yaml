@@ -35,9 +35,6 @@ new: {}
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  Deployment/web: its 2 pods are replaced in a rolling update
-         spec.template.metadata.annotations[checksum/config]: "945442be..." -> "02dfcf6c..."
-         spec.template.metadata.annotations[checksum/other]: "1.0.0" -> "1.0.1"
-         it reads ConfigMap/settings, where only metadata changes
+  patch  Deployment/web: its 2 pods are replaced in a rolling update because of the new chart version
   verdict: patch (1 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer

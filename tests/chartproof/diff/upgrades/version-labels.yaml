@@ -32,7 +32,6 @@ new: {}
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  Deployment/web: its 2 pods are replaced in a rolling update
-         spec.template.metadata.labels[helm.sh/chart]: "shop-1.0.0" -> "shop-1.0.1"
+  patch  Deployment/web: its 2 pods are replaced in a rolling update because of the new chart version
   verdict: patch (1 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer
