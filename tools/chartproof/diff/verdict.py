@@ -30,6 +30,7 @@ from chartproof.diff.change import (
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
+from chartproof.diff.declared_immutable import find_declared_changes
 from chartproof.diff.extra_cases import ExtraCase, ExtraCases, find_extra_cases
 from chartproof.diff.failures import (
     OBJECTS_ADVICE,
@@ -68,6 +69,7 @@ OBJECT_CHECKS: Sequence[Check] = (
 """The checks that run twice on each case: on its routine changes, and on the others."""
 RELEASE_CHECKS: Sequence[Check] = (
     find_invalid_objects,
+    find_declared_changes,
     find_replaced_secrets,
     find_changed_hooks,
     find_crd_changes,

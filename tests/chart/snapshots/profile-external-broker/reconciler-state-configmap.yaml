@@ -2,6 +2,31 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: release-name-rabbitmq-workers-reconciler-state
+  annotations:
+    chartproof/immutable: |
+      - items: /data/desired.json/exchanges
+        keys: [/name, /vhost]
+        defaults: {type: direct, vhost: /}
+        fields: [/type, /arguments]
+      - items: /data/desired.json/queues
+        keys: [/name, /vhost]
+        fields: [/type, /arguments]
+        except: [/arguments/x-consumer-*, /arguments/x-delayed-retry-*]
+        unless: {/old/adopt: [false], /new/adopt: [false]}
+      - items: /data/desired.json/queues
+        keys: [/name, /vhost]
+        fields: [/arguments]
+        except: [/arguments/x-delayed-retry-type]
+        unless: {/old/adopt: [false], /new/adopt: [false], /old/type: [classic, stream]}
+      - items: /data/desired.json/queues
+        keys: [/name, /vhost]
+        fields: [/arguments/x-delayed-retry-type]
+        unless:
+          /old/adopt: [false]
+          /new/adopt: [false]
+          /old/type: [classic, stream]
+          /old/arguments/x-delayed-retry-min: [null]
+          /old/arguments/x-delayed-retry-type: [null]
   labels:
     app.kubernetes.io/component: reconciler
     app.kubernetes.io/instance: release-name

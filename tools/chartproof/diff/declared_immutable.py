@@ -1,0 +1,133 @@
+"""Finds changes to the fields that a chart declares immutable, in an annotation of their object.
+
+Only the new object needs the annotation, so it also guards the upgrade that introduces it.
+"""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from fnmatch import fnmatch
+from typing import Any
+
+import jsonschema
+import yaml
+
+from chartproof import yamlio
+from chartproof.diff.change import Change, Level
+from chartproof.diff.pairing import Pair, Resource
+from chartproof.diff.upgrade import Upgrade
+from chartproof.errors import InputError
+from chartproof.paths import (
+    FieldPath,
+    Item,
+    dig,
+    format_path,
+    format_pointer,
+    indexed,
+    leaves,
+    parse_pointer,
+)
+
+ANNOTATION = "chartproof/immutable"
+Rule = Mapping[str, Any]
+
+_POINTER = {"type": "string", "pattern": "^(/([^~/]|~[01])+)+$"}
+_POINTERS = {"type": "array", "items": _POINTER, "minItems": 1}
+_RULE = {
+    "type": "object",
+    "required": ["fields"],
+    "additionalProperties": False,
+    "properties": {
+        "fields": _POINTERS,
+        "except": _POINTERS,
+        "items": _POINTER,
+        "keys": _POINTERS,
+        "defaults": {"type": "object"},
+        "unless": {
+            "type": "object",
+            "propertyNames": _POINTER,
+            "additionalProperties": {"type": "array"},
+        },
+    },
+}
+_VALIDATOR = jsonschema.Draft202012Validator({"type": "array", "items": _RULE})
+
+
+def find_declared_changes(upgrade: Upgrade) -> Iterator[Change]:
+    """Yield the changes that the chart says it refuses. Raises InputError for a bad annotation.
+
+    They have no values, because a mask hides only a whole file and not the fields inside it.
+    """
+    message = "is declared immutable by the chart, so the upgrade fails"
+    for pair in upgrade.objects.same:
+        for rule in _rules(pair.new):
+            for field in map(format_path, _changed_fields(pair, rule)):
+                label = pair.old.label
+                yield Change("immutable-field", Level.MAJOR, label, message, field, is_refused=True)
+
+
+def _rules(resource: Resource) -> list[Rule]:
+    if ANNOTATION not in resource.manifest.annotations:
+        return []
+
+    invalid = f"{resource.label}: the annotation {ANNOTATION} is invalid"
+    example = 'Write a list of rules, such as "- fields: [/data/encoding]"'
+    try:
+        rules: list[Rule] = yamlio.load(str(resource.manifest.annotations[ANNOTATION]))
+        _VALIDATOR.validate(rules)
+    except yaml.YAMLError as error:
+        raise InputError(f"{invalid}: it isn't YAML. {example}") from error
+    except jsonschema.ValidationError as error:
+        raise InputError(f"{invalid} at {error.json_path}: {error.message}. {example}") from error
+    return rules
+
+
+def _changed_fields(pair: Pair, rule: Rule) -> Iterator[FieldPath]:
+    """Yield the fields that break a rule. An item may come or go."""
+    old_items, new_items = (_items(side.body, rule) for side in pair)
+    exceptions = rule.get("unless", {}).items()
+
+    for key, (path, new) in new_items.items():
+        if key not in old_items:
+            continue
+        _, old = old_items[key]
+        if any(_at({"old": old, "new": new}, pointer) in values for pointer, values in exceptions):
+            continue
+
+        before, after = _fixed(old, rule), _fixed(new, rule)
+        yield from ((*path, *it) for it in before | after if before.get(it) != after.get(it))
+
+
+def _items(body: Any, rule: Rule) -> dict[str, tuple[FieldPath, Any]]:
+    """Return the path and content of each item that a rule is about, by the item's keys."""
+    if "items" not in rule:
+        return {"": ((), body)}
+
+    found = _at(body, rule["items"])
+    items: dict[str, tuple[FieldPath, Any]] = {}
+    for item in found if isinstance(found, list) else []:
+        if isinstance(item, dict):
+            complete = {**rule.get("defaults", {}), **item}
+            keys = [_at(complete, pointer) for pointer in rule.get("keys", ["/name"])]
+            items[repr(keys)] = (*parse_pointer(rule["items"]), Item(keys[0])), complete
+    return items
+
+
+def _fixed(item: Any, rule: Rule) -> dict[FieldPath, Any]:
+    """Return the scalars in an item's immutable fields."""
+    return {
+        path: value
+        for pointer in rule["fields"]
+        for path, value in leaves(_at(item, pointer), parse_pointer(pointer))
+        if value not in ({}, [])
+        if not any(fnmatch(f"{format_pointer(path)}/", f"{it}/*") for it in rule.get("except", []))
+    }
+
+
+def _at(body: Any, pointer: str) -> Any:
+    """Return the value at a JSON pointer, which may lead into a string with YAML or JSON."""
+    for step in parse_pointer(pointer):
+        if isinstance(body, str):
+            with suppress(yaml.YAMLError):
+                body = yamlio.load(body)
+        body = dig(body, *(indexed((Item(step),), body) or (step,)))
+    return body
