@@ -112,3 +112,25 @@ def test_image_follows_its_tag_and_a_move_is_at_least_minor(
     old: str, new: str, level: Level
 ) -> None:
     assert image_bump(old, new)[0] is level
+
+
+def test_job_that_may_fail_the_upgrade_is_not_summed_up_with_the_version(tmp_path: Path) -> None:
+    job = """\
+apiVersion: batch/v1
+kind: Job
+metadata: {name: migrate}
+spec:
+  ttlSecondsAfterFinished: 60
+  template:
+    metadata: {annotations: {version: "{{ .Chart.Version }}"}}
+    spec: {restartPolicy: Never, containers: [{name: a, image: a}]}
+"""
+    old, new = (
+        write_chart(
+            tmp_path / version,
+            {"Chart.yaml": CHART_YAML.format(version=version), "templates/a.yaml": job},
+        )
+        for version in ("1.0.0", "1.0.1")
+    )
+
+    assert "otherwise the upgrade fails" in text_of(compare_charts(old, new))

@@ -19,18 +19,16 @@ from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath
 
 _CHART_YAML = re.compile(r"[^/]+(?:/charts/[^/]+)*/Chart\.yaml")
-_HARMLESS = ("object-changes", "hook-changes", *ROLLOUTS)
-"""The rules whose changes may be summed up. An image or a name that follows the version may not."""
 
 
 def split_by_version(changes: Sequence[Change], upgrade: Upgrade) -> Iterator[Change]:
     """Yield the changes, with the fields that only follow the version in changes of their own."""
-    has_candidates = any(change.rule in _HARMLESS for change in changes)
+    has_candidates = any(map(_is_harmless, changes))
     bumped = _bumped_fields(upgrade) if has_candidates else {}
 
     for change in changes:
         following = tuple(it for it in change.fields if bumped.get((change.subject, it.path)) == it)
-        if not (following and change.rule in _HARMLESS):
+        if not (following and _is_harmless(change)):
             yield change
             continue
 
@@ -38,6 +36,13 @@ def split_by_version(changes: Sequence[Change], upgrade: Upgrade) -> Iterator[Ch
             yield replace(change, fields=others)
         if not (others and change.rule in ROLLOUTS):  # Pods restart only once.
             yield replace(change, fields=following, is_from_version=True)
+
+
+def _is_harmless(change: Change) -> bool:
+    """Return whether a change may be summed up, unlike a new image, or a Job that runs again."""
+    if change.rule == "object-changes":
+        return not change.subject.startswith("Job/")
+    return change.rule in ("hook-changes", *ROLLOUTS)
 
 
 def _bumped_fields(upgrade: Upgrade) -> dict[tuple[str, FieldPath], FieldChange]:
