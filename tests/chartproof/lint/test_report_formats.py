@@ -89,12 +89,29 @@ def test_json_has_the_reason_of_waived_findings() -> None:
     assert (error["line"], error["waived"]) == (7, "another team's")
 
 
-def test_sarif_suppresses_waived_findings() -> None:
-    (run,) = json.loads(as_sarif([NOTE], [WAIVED]))["runs"]
-    note, error = run["results"]
-    assert "suppressions" not in note
-    assert error["ruleId"] == "reference-names-a-key"
-    assert error["suppressions"] == [{"kind": "external", "justification": "another team's"}]
+def test_sarif_omits_waived_findings() -> None:
+    assert as_sarif([NOTE], [WAIVED]) == as_sarif([NOTE])
+
+
+def test_sarif_has_only_the_findings_that_are_not_in_the_baseline(
+    chartproof: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def add_config_map(name: str) -> None:
+        template = f"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}}}"
+        write_chart(Path("shop"), {f"templates/{name}.yaml": template})
+
+    def reported_files() -> set[str]:
+        (run,) = json.loads(chartproof("lint", "--output=sarif").out)["runs"]
+        places = (result["locations"][0]["physicalLocation"] for result in run["results"])
+        return {place["artifactLocation"]["uri"] for place in places}
+
+    monkeypatch.chdir(tmp_path)
+    add_config_map("Bad_Name")
+    chartproof("lint", "--update-baseline")
+    assert reported_files() == set()
+
+    add_config_map("New_Name")
+    assert reported_files() == {"shop/templates/New_Name.yaml"}
 
 
 def test_junit_skips_waived_findings() -> None:

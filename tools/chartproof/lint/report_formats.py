@@ -31,8 +31,11 @@ def as_json(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
     return json.dumps(objects, indent=2)
 
 
-def as_sarif(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
-    """Write a SARIF 2.1.0 log with the rules' documentation. Waived findings are suppressed."""
+def as_sarif(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
+    """Write a SARIF 2.1.0 log with the rules' documentation.
+
+    Leave out waived findings, because GitHub opens an alert even for a suppressed result.
+    """
     rules = [
         {
             "id": rule.id,
@@ -44,10 +47,6 @@ def as_sarif(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
     ]
 
     results = [_sarif_result(finding) for finding in findings]
-    for finding, reason in waived:
-        suppression = {"kind": "external", "justification": reason}
-        results.append({**_sarif_result(finding), "suppressions": [suppression]})
-
     run = {"tool": {"driver": {"name": "chartproof", "rules": rules}}, "results": results}
     return json.dumps({"$schema": _SARIF_SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2)
 
