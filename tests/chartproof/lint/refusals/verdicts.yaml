@@ -33,6 +33,7 @@
     - env: [{name: A, valueFrom: {secretKeyRef: {name: a.b, key: .A_b-c}}}]
     - envFrom: [{secretRef: {name: a.b-}}]
     - readinessProbe: {httpGet: {port: 80, httpHeaders: [{name: X-Api-2, value: ""}]}}
+    - {terminationMessagePolicy: "", workingDir: "", ports: [{containerPort: 1, name: "", protocol: ""}]}
   refused:
     - {image: ""}
     - {image: null}
@@ -95,6 +96,12 @@
     - readinessProbe: {httpGet: {port: 80, httpHeaders: [{name: "Host:", value: a}]}}
     - securityContext: {procMount: unmasked}
     - resizePolicy: [{resourceName: cpu, restartPolicy: Never}]
+    - securityContext: {procMount: ""}
+    - securityContext: {seccompProfile: {type: ""}}
+    - volumeMounts: [{name: data, mountPath: /a, mountPropagation: ""}]
+    - volumeMounts: [{name: data, mountPath: /a, recursiveReadOnly: ""}]
+    - readinessProbe: {httpGet: {port: 80, httpHeaders: [{name: "", value: a}]}}
+    - resizePolicy: [{resourceName: cpu, restartPolicy: ""}]
 - name: pod
   object: *deployment
   at: [spec, template, spec]
@@ -112,6 +119,7 @@
     - dnsConfig: {nameservers: [192.0.2.1, "fd00::1"], options: [{name: ndots}]}
     - hostAliases: [{ip: 192.0.2.1, hostnames: [a.example.com]}]
     - affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname}]}}
+    - {runtimeClassName: null, schedulerName: "", dnsPolicy: "", imagePullSecrets: [{name: ""}]}
   refused:
     - {containers: []}
     - {restartPolicy: Never}
@@ -170,12 +178,28 @@
     - affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a b, operator: Exists}]}}]}}
     - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: ScheduleAnyway, minDomains: 2}]
     - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: honor}]
+    - {runtimeClassName: ""}
+    - {preemptionPolicy: ""}
+    - os: {name: ""}
+    - securityContext: {fsGroupChangePolicy: ""}
+    - securityContext: {seLinuxChangePolicy: ""}
+    - securityContext: {supplementalGroupsPolicy: ""}
+    - securityContext: {sysctls: [{name: "", value: a}]}
+    - hostAliases: [{ip: "", hostnames: [a]}]
+    - hostAliases: [{ip: 192.0.2.1, hostnames: [""]}]
+    - dnsConfig: {nameservers: [""]}
+    - volumes: [{name: a, projected: {sources: [{serviceAccountToken: {path: ""}}]}}]
+    - volumes: [{name: a, downwardAPI: {items: [{path: "", fieldRef: {fieldPath: metadata.name}}]}}]
+    - affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: "", operator: Exists}]}}]}}
+    - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: ""}]
+    - topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, nodeAffinityPolicy: ""}]
 - name: deployment
   object: *deployment
   at: [spec]
   accepted:
     - {replicas: 0, strategy: {type: Recreate, rollingUpdate: null}}
     - strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 200%}}
+    - strategy: {type: ""}
   refused:
     - {replicas: -1}
     - {selector: {}}
@@ -187,6 +211,7 @@
     - strategy: {rollingUpdate: {maxUnavailable: 0%, maxSurge: 0}}
     - strategy: {rollingUpdate: {maxUnavailable: "1"}}
     - strategy: {rollingUpdate: {maxUnavailable: 101%}}
+    - strategy: {rollingUpdate: {maxSurge: ""}}
 - name: statefulset
   object: {<<: *deployment, kind: StatefulSet}
   at: [spec]
@@ -242,6 +267,9 @@
     - {completionMode: Indexed, parallelism: 2}
     - {backoffLimitPerIndex: 1}
     - {podReplacementPolicy: Never}
+    - {completionMode: ""}
+    - {podReplacementPolicy: ""}
+    - {managedBy: ""}
 - name: cronjob
   object: {apiVersion: batch/v1, kind: CronJob, spec: {schedule: "@daily", jobTemplate: {spec: *job}}}
   at: [spec]
@@ -249,6 +277,7 @@
     - {schedule: "*/5 0-23/2 ? JAN,dec mon-FRI"}
     - {schedule: " 5/10  0 1,,2 * 0 "}
     - {schedule: "@every 1h30m"}
+    - {timeZone: null, concurrencyPolicy: ""}
   refused:
     - {schedule: ""}
     - {schedule: "0 0 * * * *"}
@@ -262,6 +291,7 @@
     - {schedule: "CRON_TZ=UTC 0 0 * * *"}
     - {concurrencyPolicy: Never}
     - jobTemplate: {spec: {template: *template}}
+    - {timeZone: ""}
 - name: service
   object: {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}}
   at: [spec]
@@ -272,6 +302,7 @@
     - {type: LoadBalancer, externalTrafficPolicy: Local, loadBalancerSourceRanges: [" 10.0.0.0/8", "fd00::/8"]}
     - {externalIPs: [192.0.2.1], externalTrafficPolicy: Local}
     - {clusterIP: "", loadBalancerSourceRanges: [], ports: [{port: 80, nodePort: 0, targetPort: 0}]}
+    - {type: LoadBalancer, loadBalancerClass: null, loadBalancerIP: "", externalTrafficPolicy: ""}
   refused:
     - {type: Headless}
     - selector: {version: 1.0.0+1}
@@ -295,6 +326,15 @@
     - {type: ExternalName}
     - {type: ExternalName, externalName: "https://example.com"}
     - {type: ExternalName, externalName: example.com, clusterIP: None}
+    - {type: LoadBalancer, loadBalancerClass: ""}
+    - {loadBalancerClass: ""}
+    - {internalTrafficPolicy: ""}
+    - {ipFamilyPolicy: ""}
+    - {trafficDistribution: ""}
+    - {ipFamilies: [""]}
+    - {externalIPs: [""]}
+    - {type: LoadBalancer, loadBalancerSourceRanges: [""]}
+    - ports: [{port: 80, appProtocol: ""}]
 - name: ingress
   object:
     apiVersion: networking.k8s.io/v1
@@ -305,6 +345,7 @@
     - rules: [{host: "*.example.com", http: {paths: [{pathType: ImplementationSpecific, backend: *backend}]}}]
     - rules: [{host: ""}]
     - {ingressClassName: a.b}
+    - {ingressClassName: null, tls: [{secretName: ""}]}
   refused:
     - {defaultBackend: null}
     - defaultBackend: {}
@@ -322,6 +363,9 @@
     - {ingressClassName: Nginx}
     - defaultBackend: {service: {name: a.b, port: {number: 80}}}
     - tls: [{secretName: "*.example.com"}]
+    - {ingressClassName: ""}
+    - tls: [{hosts: [""]}]
+    - rules: [{http: {paths: [{path: /, pathType: "", backend: *backend}]}}]
 - name: ingress-class
   object: {apiVersion: networking.k8s.io/v1, kind: Ingress, spec: {ingressClassName: a, defaultBackend: *backend}}
   at: [metadata]
@@ -361,6 +405,9 @@
     - ingress: [{from: [{ipBlock: {cidr: 10.0.0.1}}]}]
     - ingress: [{ports: [{port: "80"}]}]
     - ingress: [{ports: [{port: 2, endPort: 1}]}]
+    - ingress: [{ports: [{port: ""}]}]
+    - ingress: [{ports: [{protocol: ""}]}]
+    - podSelector: {matchExpressions: [{key: a, operator: ""}]}
 - name: pdb
   object: {apiVersion: policy/v1, kind: PodDisruptionBudget, spec: {}}
   at: [spec]
@@ -370,6 +417,8 @@
     - {minAvailable: 1, maxUnavailable: 0}
     - {minAvailable: "1"}
     - {maxUnavailable: -1}
+    - {minAvailable: ""}
+    - {unhealthyPodEvictionPolicy: ""}
 - name: hpa
   object:
     apiVersion: autoscaling/v2
@@ -385,6 +434,10 @@
     - metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization}}}]
     - behavior: {scaleDown: {stabilizationWindowSeconds: 3601}}
     - behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 1801}]}}
+    - behavior: {scaleUp: {selectPolicy: ""}}
+    - behavior: {scaleUp: {policies: [{type: "", value: 1, periodSeconds: 1}]}}
+    - metrics: [{type: ""}]
+    - metrics: [{type: Resource, resource: {name: cpu, target: {type: "", averageUtilization: 1}}}]
 - name: claim
   object:
     apiVersion: v1
@@ -401,6 +454,8 @@
     - resources: {requests: {storage: 0}}
     - {storageClassName: Fast_SSD}
     - {accessModes: [ReadWriteOncePod, ReadWriteOnce]}
+    - {volumeMode: ""}
+    - {accessModes: [""]}
 - name: secret
   object: {apiVersion: v1, kind: Secret}
   at: []
@@ -441,6 +496,56 @@
     - subjects: [{kind: ServiceAccount, name: a, namespace: a, apiGroup: rbac.authorization.k8s.io}]
     - subjects: [{kind: ServiceAccount, name: "system:a", namespace: a}]
     - roleRef: {apiGroup: rbac.authorization.k8s.io/v1, kind: ClusterRole, name: view}
+    - subjects: [{kind: "", name: a}]
+    - roleRef: {kind: "", name: view}
+- name: webhook
+  object:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: MutatingWebhookConfiguration
+    webhooks: &webhooks
+      - {name: a.example.com, sideEffects: None, admissionReviewVersions: [v1], clientConfig: {service: {name: a, namespace: a}}}
+  at: [webhooks, 0]
+  accepted:
+    - {failurePolicy: null}
+  refused:
+    - {failurePolicy: ""}
+    - {matchPolicy: ""}
+    - {reinvocationPolicy: ""}
+    - {sideEffects: ""}
+    - clientConfig: {service: {name: a, namespace: ""}}
+- name: validating-webhook
+  object: {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, webhooks: *webhooks}
+  at: [webhooks, 0]
+  accepted:
+    - {failurePolicy: Ignore}
+  refused:
+    - {failurePolicy: ""}
+- name: volume
+  object:
+    apiVersion: v1
+    kind: PersistentVolume
+    spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: a, volumeHandle: a}}
+  at: [spec]
+  accepted:
+    - {storageClassName: "", persistentVolumeReclaimPolicy: ""}
+  refused:
+    - {volumeMode: ""}
+    - {volumeAttributesClassName: ""}
+- name: storage-class
+  object: {apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: a}
+  at: []
+  accepted:
+    - {reclaimPolicy: ""}
+  refused:
+    - {volumeBindingMode: ""}
+    - {provisioner: ""}
+- name: priority-class
+  object: {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, value: 1}
+  at: []
+  accepted:
+    - {description: ""}
+  refused:
+    - {preemptionPolicy: ""}
 - name: custom-spec
   object: &widget {apiVersion: verdicts.example.com/v1, kind: Widget, spec: {size: 1}}
   at: [spec]

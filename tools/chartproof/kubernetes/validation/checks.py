@@ -30,9 +30,11 @@ def is_integer(value: Any) -> bool:
 
 
 def _items(node: Node, field: str) -> list[Any]:
-    """Return the items of a list, or any other value as the only item."""
+    """Return the items of a list, or any other value as the only item, unless it is unset."""
     found = node.get(field)
-    return found if isinstance(found, list) else [found]
+    if isinstance(found, list):
+        return found
+    return [found] if node.has(field) else []
 
 
 def one_of(field: str, *allowed: str) -> Check:
@@ -40,7 +42,7 @@ def one_of(field: str, *allowed: str) -> Check:
 
     def check(node: Node) -> Iterator[Violation]:
         for value in _items(node, field):
-            if isinstance(value, str) and value and value not in allowed:
+            if isinstance(value, str) and value not in allowed:
                 same_letters = (name for name in allowed if name.lower() == value.lower())
                 hint = next(same_letters, None) or nearest(value, allowed)
                 yield node.violation(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
@@ -100,7 +102,7 @@ def matches(field: str, pattern: str, expected: str) -> Check:
 
     def check(node: Node) -> Iterator[Violation]:
         for value in _items(node, field):
-            if isinstance(value, str) and value and not re.fullmatch(pattern, value, re.DOTALL):
+            if isinstance(value, str) and not re.fullmatch(pattern, value, re.DOTALL):
                 yield node.violation(field, f"is {value!r}; expected {expected}")
 
     return check
@@ -152,6 +154,17 @@ def required(*names: str) -> Check:
             yield node.violation(
                 name, f"is {'missing' if is_missing else 'empty'}, but is required"
             )
+
+    return check
+
+
+def not_empty(*names: str) -> Check:
+    """No field is "". In these optional fields, the API server tells "" from a missing value."""
+
+    def check(node: Node) -> Iterator[Violation]:
+        for name in names:
+            if node.get(name) == "":
+                yield node.violation(name, "is an empty string; give it a value, or leave it out")
 
     return check
 
@@ -221,7 +234,7 @@ def count_or_percent(field: str, *, may_exceed_100: bool = False) -> Check:
         percent = matches(field, r"[0-9]+%", "a number without quotes, or a percentage")
     else:
         percent = matches(field, r"0*(100|[0-9]?[0-9])%", "a number without quotes, or 0% to 100%")
-    return all_of(not_negative(field), percent)
+    return all_of(not_negative(field), not_empty(field), percent)
 
 
 def when(field: str, values: tuple[Any, ...], *checks: Check) -> Check:

@@ -13,6 +13,7 @@ from chartproof.kubernetes.validation.checks import (
     label_values,
     matches,
     not_above,
+    not_empty,
     one_of,
     port,
     port_name,
@@ -97,6 +98,9 @@ CHECKS: Checks = {
         one_of("internalTrafficPolicy", "Cluster", "Local"),
         one_of("ipFamilyPolicy", "SingleStack", "PreferDualStack", "RequireDualStack"),
         one_of("ipFamilies", "IPv4", "IPv6"),
+        not_empty(
+            "loadBalancerClass", "internalTrafficPolicy", "ipFamilyPolicy", "trafficDistribution"
+        ),
         matches("clusterIP", f"None|{IP}", "an IP address or None"),
         matches("externalIPs", IP, "an IP address"),
         matches("loadBalancerSourceRanges", rf"\s*{_CIDR}\s*", "a range such as 10.0.0.0/8"),
@@ -133,13 +137,19 @@ CHECKS: Checks = {
         port_or_name("targetPort", zero_is_unset=True),
         dns_label("name"),
         PROTOCOL,
+        not_empty("appProtocol"),
     ],
     "networking.Ingress": [_has_one_class],
-    "networking.IngressSpec": [_has_rules_or_default, dns_subdomain("ingressClassName")],
+    "networking.IngressSpec": [
+        _has_rules_or_default,
+        dns_subdomain("ingressClassName"),
+        not_empty("ingressClassName"),
+    ],
     "networking.IngressRule": [matches("host", _RULE_HOST, _HOST_NAME)],
     "networking.IngressTLS": [matches("hosts", _HOST, _HOST_NAME), dns_subdomain("secretName")],
     "networking.HTTPIngressRuleValue": [required("paths")],
     "networking.HTTPIngressPath": [
+        required("pathType"),
         one_of("pathType", "Exact", "Prefix", "ImplementationSpecific"),
         when("pathType", ("Exact", "Prefix"), required("path")),
         matches("path", "/.*", "a path that starts with '/'"),
@@ -156,6 +166,7 @@ CHECKS: Checks = {
     "networking.NetworkPolicyPort": [
         PROTOCOL,
         port_or_name("port"),
+        not_empty("protocol", "port"),
         port("endPort"),
         not_above("port", "endPort"),
     ],

@@ -24,7 +24,7 @@ class Node:
         return dig(self.value, *field.split("."))
 
     def has(self, field: str) -> bool:
-        """Return whether a field is set. As in the API server, "" and [] count as unset."""
+        """Return whether a field is set. As in most fields, "" and [] count as unset."""
         return self.get(field) not in (None, "", [])
 
     def violation(self, field: str, problem: str, hint: str | None = None) -> Violation:

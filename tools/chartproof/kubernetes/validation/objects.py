@@ -1,6 +1,6 @@
-"""Checks of metadata, selectors, claims, ConfigMaps, Secrets and roles.
+"""Checks of metadata, selectors, storage, ConfigMaps, Secrets, roles and webhooks.
 
-Sources: pkg/apis/{core,rbac}/validation, and apimachinery's pkg/api/validation.
+Sources: the validation packages in pkg/apis, and apimachinery's pkg/api/validation.
 """
 
 from collections.abc import Iterator
@@ -11,6 +11,7 @@ from chartproof.kubernetes.validation.checks import (
     forbidden,
     label_key,
     label_values,
+    not_empty,
     one_of,
     required,
     when,
@@ -99,11 +100,14 @@ def _service_accounts_have_namespaces(node: Node) -> Iterator[Violation]:
             yield Violation(path, "a ServiceAccount needs its namespace in a ClusterRoleBinding")
 
 
+_WEBHOOK = [required("sideEffects"), not_empty("failurePolicy", "matchPolicy")]
+
 CHECKS: Checks = {
     "meta.ObjectMeta": [_object_has_a_name, _annotations_fit],
     "apiextensions.CustomResourceDefinition": [_crd_is_named_after_its_resource],
     "meta.LabelSelector": [label_values("matchLabels")],
     "meta.LabelSelectorRequirement": [
+        required("key", "operator"),
         label_key("key"),
         one_of("operator", "In", "NotIn", "Exists", "DoesNotExist"),
         when("operator", ("In", "NotIn"), required("values")),
@@ -113,9 +117,16 @@ CHECKS: Checks = {
         required("accessModes"),
         one_of("accessModes", "ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"),
         one_of("volumeMode", "Filesystem", "Block"),
+        not_empty("volumeMode"),
         dns_subdomain("storageClassName"),
         _single_pod_mode_stands_alone,
     ],
+    "core.PersistentVolumeSpec": [not_empty("volumeMode", "volumeAttributesClassName")],
+    "storage.StorageClass": [required("provisioner"), not_empty("volumeBindingMode")],
+    "scheduling.PriorityClass": [not_empty("preemptionPolicy")],
+    "admissionregistration.MutatingWebhook": [*_WEBHOOK, not_empty("reinvocationPolicy")],
+    "admissionregistration.ValidatingWebhook": _WEBHOOK,
+    "admissionregistration.ServiceReference": [required("name", "namespace")],
     "core.ConfigMap": [_data_fits, _keys_differ],
     "core.Secret": [_data_fits, _secret_has_the_keys_of_its_type],
     "rbac.PolicyRule": [
@@ -123,7 +134,7 @@ CHECKS: Checks = {
         when("nonResourceURLs", (None,), required("apiGroups", "resources")),
     ],
     "rbac.Subject": [
-        required("name"),
+        required("kind", "name"),
         one_of("kind", "ServiceAccount", "User", "Group"),
         when(
             "kind",
@@ -132,7 +143,7 @@ CHECKS: Checks = {
             forbidden("apiGroup", "for a ServiceAccount"),
         ),
     ],
-    "rbac.RoleRef": [required("name"), one_of("apiGroup", "rbac.authorization.k8s.io")],
+    "rbac.RoleRef": [required("kind", "name"), one_of("apiGroup", "rbac.authorization.k8s.io")],
     "rbac.RoleBinding": [one_of("roleRef.kind", "Role", "ClusterRole")],
     "rbac.ClusterRoleBinding": [
         one_of("roleRef.kind", "ClusterRole"),

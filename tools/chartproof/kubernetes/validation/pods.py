@@ -17,6 +17,7 @@ from chartproof.kubernetes.validation.checks import (
     label_value,
     label_values,
     matches,
+    not_empty,
     not_negative,
     one_of,
     one_source,
@@ -116,6 +117,7 @@ def _toleration_without_key_matches_all(node: Node) -> Iterator[Violation]:
 
 _IDS = not_negative("runAsUser", "runAsGroup", "fsGroup", "supplementalGroups")
 _PROFILE = [
+    required("type"),
     one_of("type", "RuntimeDefault", "Localhost", "Unconfined"),
     when("type", ("Localhost",), required("localhostProfile")),
 ]
@@ -143,13 +145,18 @@ CHECKS: Checks = {
         dns_subdomain("serviceAccountName"),
         dns_subdomain("priorityClassName"),
         dns_subdomain("runtimeClassName"),
+        not_empty("runtimeClassName", "preemptionPolicy", "os.name"),
         dns_subdomain("nodeName"),
         dns_label("hostname"),
         dns_label("subdomain"),
         one_of("os.name", "linux", "windows"),
         _shares_processes_once,
     ],
-    "core.HostAlias": [matches("ip", IP, "an IP address"), dns_subdomain("hostnames")],
+    "core.HostAlias": [
+        required("ip"),
+        matches("ip", IP, "an IP address"),
+        dns_subdomain("hostnames"),
+    ],
     "core.PodDNSConfig": [matches("nameservers", IP, "an IP address")],
     "core.PodDNSConfigOption": [required("name")],
     "core.Container": [
@@ -158,7 +165,10 @@ CHECKS: Checks = {
         one_of("terminationMessagePolicy", "File", "FallbackToLogsOnError"),
         _init_container_has_no_probes,
     ],
-    "core.ContainerResizePolicy": [one_of("restartPolicy", "NotRequired", "RestartContainer")],
+    "core.ContainerResizePolicy": [
+        required("resourceName", "restartPolicy"),
+        one_of("restartPolicy", "NotRequired", "RestartContainer"),
+    ],
     "core.ContainerPort": [
         port("containerPort"),
         port("hostPort", zero_is_unset=True),
@@ -197,17 +207,26 @@ CHECKS: Checks = {
         required("port"),
         one_of("scheme", "HTTP", "HTTPS"),
     ],
-    "core.HTTPHeader": [matches("name", r"[-A-Za-z0-9]+", "letters, digits and '-'")],
+    "core.HTTPHeader": [
+        required("name"),
+        matches("name", r"[-A-Za-z0-9]+", "letters, digits and '-'"),
+    ],
     "core.TCPSocketAction": [port_or_name("port"), required("port")],
     "core.GRPCAction": [port("port")],
     "core.SecurityContext": [
         _IDS,
         _privileged_may_escalate,
         one_of("procMount", "Default", "Unmasked"),
+        not_empty("procMount"),
     ],
-    "core.PodSecurityContext": [_IDS, one_of("fsGroupChangePolicy", "OnRootMismatch", "Always")],
+    "core.PodSecurityContext": [
+        _IDS,
+        one_of("fsGroupChangePolicy", "OnRootMismatch", "Always"),
+        not_empty("fsGroupChangePolicy", "seLinuxChangePolicy", "supplementalGroupsPolicy"),
+    ],
     "core.Sysctl": [
-        matches("name", rf"({_SYSCTL_WORD}[./])*{_SYSCTL_WORD}", "a name such as kernel.shmmax")
+        required("name"),
+        matches("name", rf"({_SYSCTL_WORD}[./])*{_SYSCTL_WORD}", "a name such as kernel.shmmax"),
     ],
     "core.SeccompProfile": _PROFILE,
     "core.AppArmorProfile": _PROFILE,
@@ -217,6 +236,7 @@ CHECKS: Checks = {
         _relative_path("subPathExpr"),
         at_most_one("subPath", "subPathExpr"),
         one_of("mountPropagation", "None", "HostToContainer", "Bidirectional"),
+        not_empty("mountPropagation", "recursiveReadOnly"),
     ],
     # A volume without a source is an emptyDir.
     "core.Volume": [one_source(besides=("name",), is_required=False)],
@@ -249,12 +269,13 @@ CHECKS: Checks = {
     ],
     "core.KeyToPath": [required("key", "path"), _relative_path("path"), _file_mode("mode")],
     "core.DownwardAPIVolumeFile": [
+        required("path"),
         _relative_path("path"),
         exactly_one("fieldRef", "resourceFieldRef"),
         matches("fieldRef.fieldPath", _FILE_FIELDS, "a field such as metadata.labels"),
         _resource_file_names_its_container,
     ],
-    "core.ServiceAccountTokenProjection": [between("expirationSeconds", 600)],
+    "core.ServiceAccountTokenProjection": [required("path"), between("expirationSeconds", 600)],
     "core.Toleration": [
         one_of("operator", "Equal", "Exists", "Lt", "Gt"),
         one_of("effect", "NoSchedule", "PreferNoSchedule", "NoExecute"),
@@ -270,6 +291,7 @@ CHECKS: Checks = {
     ],
     "core.NodeSelector": [required("nodeSelectorTerms")],
     "core.NodeSelectorRequirement": [
+        required("key", "operator"),
         label_key("key"),
         one_of("operator", "In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"),
         when("operator", ("In", "NotIn", "Gt", "Lt"), required("values")),
@@ -287,5 +309,6 @@ CHECKS: Checks = {
         ),
         one_of("nodeAffinityPolicy", "Honor", "Ignore"),
         one_of("nodeTaintsPolicy", "Honor", "Ignore"),
+        not_empty("nodeAffinityPolicy", "nodeTaintsPolicy"),
     ],
 }

@@ -15,6 +15,7 @@ from chartproof.kubernetes.validation.checks import (
     forbidden,
     is_integer,
     not_above,
+    not_empty,
     not_negative,
     one_of,
     required,
@@ -157,6 +158,7 @@ CHECKS: Checks = {
             forbidden("backoffLimitPerIndex", "without completionMode: Indexed"),
         ),
         one_of("podReplacementPolicy", "Failed", "TerminatingOrFailed"),
+        not_empty("completionMode", "podReplacementPolicy", "managedBy"),
         when(
             _RESTART_POLICY,
             ("OnFailure",),
@@ -165,6 +167,7 @@ CHECKS: Checks = {
     ],
     "batch.CronJobSpec": [
         _schedule_parses,
+        not_empty("timeZone"),
         one_of("concurrencyPolicy", "Allow", "Forbid", "Replace"),
         not_negative("startingDeadlineSeconds"),
         not_negative("successfulJobsHistoryLimit", "failedJobsHistoryLimit"),
@@ -177,8 +180,13 @@ CHECKS: Checks = {
         between("targetCPUUtilizationPercentage", 1),
     ],
     "autoscaling.CrossVersionObjectReference": [required("kind", "name")],
-    "autoscaling.MetricSpec": [one_of("type", *_METRIC_SOURCES), _metric_has_its_source],
+    "autoscaling.MetricSpec": [
+        required("type"),
+        one_of("type", *_METRIC_SOURCES),
+        _metric_has_its_source,
+    ],
     "autoscaling.MetricTarget": [
+        required("type"),
         one_of("type", "Utilization", "Value", "AverageValue"),
         between("averageUtilization", 1),
         _target_has_a_value,
@@ -186,8 +194,10 @@ CHECKS: Checks = {
     "autoscaling.HPAScalingRules": [
         between("stabilizationWindowSeconds", 0, 3600),
         one_of("selectPolicy", "Max", "Min", "Disabled"),
+        not_empty("selectPolicy"),
     ],
     "autoscaling.HPAScalingPolicy": [
+        required("type"),
         one_of("type", "Pods", "Percent"),
         between("value", 1),
         between("periodSeconds", 1, 1800),
@@ -197,5 +207,6 @@ CHECKS: Checks = {
         count_or_percent("minAvailable"),
         count_or_percent("maxUnavailable"),
         one_of("unhealthyPodEvictionPolicy", "IfHealthyBudget", "AlwaysAllow"),
+        not_empty("unhealthyPodEvictionPolicy"),
     ],
 }
