@@ -22,6 +22,7 @@ SHAPES = {
     'keys (dict "a" 1 "b" 2) (dict "c" 3) | join ""': "[abc]{3}",
     'range $it := values (dict "a" (dict "x" 1) "b" (dict "x" 2)) }}{{ $it.x }}{{ end': "12|21",
     "print uuidv4": r"[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}",
+    "ago 1": r"\d+s",
     "now.Year": r"20\d\d",
     'genPrivateKey "rsa"': PEM,
     '(genSelfSignedCert "a" nil (list "a") 1).Key': PEM,

@@ -83,6 +83,7 @@ spec:
     [
         (".Chart.Version", "the chart version"),
         ("randAlpha 16", "a random value or the time"),
+        ('now | date "y2006"', "a random value or the time"),
         (".Release.IsUpgrade", ".Release.IsUpgrade"),
         (".Release.Revision", ".Release.Revision"),
     ],

@@ -1,9 +1,12 @@
 """Keys that a case or an environment sets without an effect."""
 
+import time
+from itertools import count
 from pathlib import Path
 
 import pytest
 
+from chartproof.chart.helm import helm_sdk
 from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
 from chartproof.lint.values.context import LintContext
@@ -82,3 +85,26 @@ def test_values_that_other_charts_share_are_checked_only_for_typos(tmp_path: Pat
 def test_key_in_a_map_that_is_itself_unread_is_left_to_value_is_read(tmp_path: Path) -> None:
     files = {"values.yaml": "{image: {}, dead: {}}", "values-prod.yaml": "{dead: {a: 1}, xyz: 1}"}
     assert [finding.field for finding in found(tmp_path, files)] == ["xyz"]
+
+
+@pytest.mark.parametrize(
+    "clock", ["{{ now | unixEpoch }}", "{{ tpl .Values.stamp . }}", "{{ ago 1 }}"]
+)
+def test_keys_are_found_although_the_clock_ticks_between_renders(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: str
+) -> None:
+    numbers, render = count(), helm_sdk.render_templates
+
+    def tick_before_every_third_render(*arguments):
+        if next(numbers) % 3 == 0:
+            time.sleep(1.01 - time.time() % 1)
+        return render(*arguments)
+
+    monkeypatch.setattr(helm_sdk, "render_templates", tick_before_every_third_render)
+    files = {
+        "values.yaml": "stamp: '{{ now | unixEpoch }}'",
+        "templates/a.yaml": f"# {{{{ uuidv4 }}}}\n# {clock}",
+        "ci/a-values.yaml": "{first: 1, second: 2}",
+    }
+
+    assert [finding.field for finding in found(tmp_path, files)] == ["first", "second"]

@@ -74,6 +74,7 @@ _INSTEAD_OF_CALL = {
     "htpasswd": "include `chartproof.htpasswd`",
     "encryptAES": "include `chartproof.encryptAES`",
     "randInt": "include `chartproof.randInt` | atoi",
+    "ago": "include `chartproof.ago`",
     "date": "include `chartproof.date`",
     "htmlDate": "concat (list `2006-01-02`) | include `chartproof.date`",
     "tpl": "include `chartproof.tpl`",
@@ -109,7 +110,7 @@ def render_pinned(
     templates. Callers that never show the error can set `trusts_refusals`: it skips the second
     render when the chart rejects the values with `fail` or `required`.
     """
-    pinned = _pin(chart, draw, frozenset(_random_actions(values)))
+    pinned = pin(chart, values, draw)
     if pinned is chart:
         return render(chart, values, options)
 
@@ -127,9 +128,13 @@ def render_pinned(
         return render(chart, values, options)
 
 
+def pin(chart: Chart, values: Mapping[str, Any], draw: Draw) -> Chart:
+    """Return the rewritten chart, or the same chart if nothing in it is random."""
+    return _pin(chart, draw, frozenset(_random_actions(values)))
+
+
 @lru_cache(maxsize=12)
 def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
-    """Return the rewritten chart, or the same chart if nothing in it is random."""
     for_tpl = sorted(in_values | _actions_for_tpl(chart))
     rewriter = _Rewriter(draw, _RANDOM | {"tpl"} if for_tpl else _RANDOM)
     rewritten = chart.with_actions(rewriter.rewrite)

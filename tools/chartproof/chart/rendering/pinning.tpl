@@ -112,6 +112,10 @@ moves. Reversing would leave the middle item in place. */}}
   {{- end }}
 {{- end }}
 
+{{- define "chartproof.ago" }}
+  {{- toJson . | adler32sum | add (include "chartproof.number" 0) }}s
+{{- end }}
+
 {{/* Takes (layout, time). Sprig's date would convert the time to the machine's zone. */}}
 {{- define "chartproof.date" }}
   {{- if ne (len .) 2 }}{{ fail "chartproof: wrong number of arguments" }}{{ end }}

@@ -21,9 +21,8 @@ from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import repack
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.pinning import FIXED, render_pinned
+from chartproof.chart.rendering.pinning import EARLY, FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import render
 from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.immutable import KINDS, deletes_itself, immutable_parts, is_immutable
@@ -47,11 +46,12 @@ def check(release: Release) -> Iterator[Finding]:
     chart = release.chart.without_schema
     options = replace(release.options, is_upgrade=True, revision=release.options.revision + 1)
     with suppress(ChartproofError):  # the chart may reject other versions
-        upgrade = render(_next_version(chart), release.values, options)
+        upgrade = render_pinned(_next_version(chart), release.values, options, FIXED)
         if _fingerprints(upgrade) != fields and any(_changes(release, upgrade)):
             # `release` may have real keys and certificates, while `upgrade` has fake ones. Render
             # `release` again with fake ones, so that they don't count as a change.
-            yield from _explain_changes(render(chart, release.values, release.options), upgrade)
+            earlier = render_pinned(chart, release.values, release.options, EARLY)
+            yield from _explain_changes(earlier, upgrade)
         else:
             stable.update(text for text in fields if not _has_version(text, release.chart))
 
@@ -85,8 +85,7 @@ def _explain_changes(release: Release, upgrade: Release) -> Iterator[Finding]:
     """Find each change's cause: pin the random values, then vary only the version or revision."""
     installed = render_pinned(release.chart, release.values, release.options, FIXED)
     same_version = render_pinned(release.chart, release.values, upgrade.options, FIXED)
-    next_version = render_pinned(upgrade.chart, release.values, upgrade.options, FIXED)
-    by_version = _changes(same_version, next_version)
+    by_version = _changes(same_version, upgrade)
     by_upgrade = _changes(installed, same_version)
     may_keep_values = any("lookup" in text for text in release.chart.templates.values())
 

@@ -10,6 +10,7 @@ from typing import Any
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.pinning import FIXED, pin
 from chartproof.chart.values import merge, with_values
 from chartproof.paths import FieldPath, dig
 
@@ -39,10 +40,10 @@ class Trial:
         """The case's values, merged into the defaults."""
         return merge(self.defaults, self.values)
 
-    @cached_property
+    @property
     def lines(self) -> list[str] | None:
         """The output's lines with no value changed, or None if the render fails."""
-        return self._render(self.values)
+        return self._unchanged[1]
 
     def markers(self, paths: Iterable[FieldPath]) -> Changes:
         """Return a new value for each path, with a unique marker to search for in the output."""
@@ -108,17 +109,29 @@ class Trial:
         return is_resized or bool(stable - Counter(lines))
 
     @cached_property
+    def _unchanged(self) -> tuple[Chart, list[str] | None]:
+        """The chart to experiment with, and its lines. Pin its clock, unless that breaks it."""
+        plain = self.chart.without_schema
+        for chart in dict.fromkeys([pin(plain, self.values, FIXED), plain]):
+            if (lines := _lines(chart, self.values, self.options)) is not None:
+                break
+        return chart, lines
+
+    @cached_property
     def _second_render(self) -> list[str]:
-        """A second unchanged render, which reveals random lines."""
+        """A second unchanged render, which reveals the random lines that pinning has missed."""
         return self._render(self.values) or []
 
     def _render(self, values: Mapping[str, Any]) -> list[str] | None:
-        try:
-            archive = self.chart.without_schema.archive
-            files = helm_sdk.render_templates(archive, values, self.options)
-        except helm_sdk.SdkError:
-            return None
-        return [line for text in files.values() for line in text.splitlines()]
+        return _lines(self._unchanged[0], values, self.options)
+
+
+def _lines(chart: Chart, values: Mapping[str, Any], options: RenderOptions) -> list[str] | None:
+    try:
+        files = helm_sdk.render_templates(chart.archive, values, options)
+    except helm_sdk.SdkError:
+        return None
+    return [line for text in files.values() for line in text.splitlines()]
 
 
 def _shaped_like(value: Any, marker: str) -> Any:
