@@ -81,6 +81,40 @@ password and permissions.
   {{- end }}
 {{- end -}}
 
+{{/*
+Reports an upgrade that would generate the passwords or the certificate that an existing Secret
+provides now. A missing Secret doesn't count, so that a mistyped name can be removed.
+*/}}
+{{- define "rabbitmq-workers.checks.forgottenSecrets" -}}
+  {{- $generated := include "rabbitmq-workers.generatedCredentials" . | fromJsonArray }}
+  {{- $replaced := dict }}
+
+  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
+  {{- range (dig "data" "desired.json" "{}" $state | fromJson).users }}
+    {{- $path := eq .role "administrator" | ternary "broker.auth" .path }}
+    {{- $isGenerated := has (print $path ".existingSecret") $generated }}
+    {{- if and $isGenerated (ne .secret (get $.facts.users .role).credentials.secret) }}
+      {{- $_ := set $replaced $path .secret }}
+    {{- end }}
+  {{- end }}
+
+  {{- range (.facts.liveBrokers.podSpec).volumes }}
+    {{- if and $.facts.ca (eq .name "tls") (ne .secret.secretName $.facts.tls.server) }}
+      {{- $_ := set $replaced "broker.tls" .secret.secretName }}
+    {{- end }}
+  {{- end }}
+
+  {{- range $path, $name := $replaced }}
+    {{- $secret := lookup "v1" "Secret" $.Release.Namespace $name }}
+    {{- if and $secret (not (dig "metadata" "annotations" "rabbitmq-workers/retired" "" $secret)) }}
+      - {{ $path }}.existingSecret was {{ $name }}, but these values would replace that Secret with a
+        generated one, which your clients don't know. A values file is probably missing. Pass all your
+        values. To leave the Secret on purpose, first run
+        `kubectl annotate secret --namespace {{ $.Release.Namespace }} {{ $name }} rabbitmq-workers/retired=true`
+    {{- end }}
+  {{- end }}
+{{- end -}}
+
 {{/* Reports a password or cookie that would be ignored, because an existing Secret provides it. */}}
 {{- define "rabbitmq-workers.checks.ignoredPasswords" -}}
   {{- $sections := dict "broker.auth" .Values.broker.auth }}

@@ -21,6 +21,7 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
   {{- include "rabbitmq-workers.checks.forgottenBindings" . }}
 
   {{- if .Values.broker.enabled }}
+    {{- include "rabbitmq-workers.checks.forgottenSecrets" . }}
     {{- include "rabbitmq-workers.checks.broker" . }}
     {{- include "rabbitmq-workers.checks.version" . }}
     {{- include "rabbitmq-workers.checks.extraConfig" . }}

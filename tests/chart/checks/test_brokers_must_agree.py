@@ -160,7 +160,8 @@ def test_another_ca_is_refused_if_a_broker_has_or_gets_peers(
     running = render(merge(before, {"broker": {"replicas": count}}))
     cluster = with_certificates(running, brokers(running), old=OLD_CA, new=NEW_CA)
 
-    (refusal,) = refusals(render, merge(after, THREE), options=cluster)
+    *forgotten, refusal = refusals(render, merge(after, THREE), options=cluster)
+    assert len(forgotten) == (path == "broker.tls.source")
 
     assert refusal.startswith(path)
     assert advice in refusal

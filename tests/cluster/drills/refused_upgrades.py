@@ -45,6 +45,11 @@ STOPPED = "--set consumer.replicas=0"
 RUNNING = "--set consumer.replicas=2"
 PARKED = r"--set-json 'queues.hello\.parked={}'"
 BATCH = 10
+SECRETS = {
+    "broker.auth": ("team", "password", "worker-password", "erlang-cookie"),
+    "users.shop-app": ("app", "password"),
+}
+PASSWORD = "known0to0the0teams0own0clients"
 
 
 class Shop:
@@ -53,6 +58,8 @@ class Shop:
     def __init__(self, user: Reader) -> None:
         self.user = user
         self.sent = 0
+        self.password = ""
+        """The administrator's password, if the chart didn't generate it."""
         image = worker_image_values(user.target.cluster)
         self.upgrade = f"helm upgrade --install own ./chart -f {image} -f - --wait --timeout 10m"
 
@@ -65,7 +72,10 @@ class Shop:
     def run_connected(self, command: str) -> None:
         with port_forward(self.user):
             page = f"```console\n$ {command}\n```\n"
-            self.user.run_page(page, 0, **administrator_login(self.user))
+            login = {"MQ_URL": "amqp://admin@localhost:5673", "MQ_PASSWORD": self.password}
+            self.user.run_page(
+                page, 0, **(login if self.password else administrator_login(self.user))
+            )
 
     def send_orders(self) -> None:
         numbers = " ".join(str(self.sent + number) for number in range(BATCH))
@@ -118,6 +128,38 @@ def test_refused_upgrades_and_their_ways_back_lose_no_message(shop: Shop) -> Non
     shop.deploy(STOPPED)
     shop.send_orders()
     shop.wait_for_backlog("hello", BATCH)
+
+
+def test_existing_secrets_are_left_only_on_purpose(shop: Shop) -> None:
+    named = {}
+    for path, (name, *keys) in SECRETS.items():
+        literals = " ".join(f"--from-literal={key}={PASSWORD}" for key in keys)
+        shop.user.run(f"kubectl create secret generic {name} {literals}")
+        named[path] = f"--set {path}.existingSecret={name}"
+    shop.password = PASSWORD
+    shop.deploy(" ".join([STOPPED, *named.values()]))
+    shop.send_orders()
+    before = shop.generations()
+
+    advice = []
+    for forgotten in SECRETS:
+        others = [option for path, option in named.items() if path != forgotten]
+        refusal = shop.deploy(" ".join([RUNNING, *others]), code=1)
+        print(refusal)
+        assert f"{forgotten}.existingSecret was" in refusal
+        advice += re.findall(r"`(kubectl annotate .+?)`", refusal)
+
+    assert shop.generations() == before
+    shop.send_orders()
+    shop.wait_for_backlog("hello", shop.sent)
+
+    for command in advice:
+        shop.user.run(command)
+    shop.deploy(RUNNING)
+    shop.password = ""
+    shop.send_orders()
+    wait_for(lambda: {int(number) for _, number in shop.booked()} == set(range(shop.sent)))
+    print(f"{shop.sent} orders confirmed and booked")
 
 
 def test_make_up_goes_back_to_the_samples(
