@@ -40,8 +40,9 @@
   and run their image's own program.
 - consumers: the framework workers that consume each queue, by queue name.
 - scrapedWorkers: the workers that have a port named metrics.
-- installer: empty unless a worker installs packages at start-up. `component` names one such worker.
-  If a worker must install `workers` itself, `hasArchive` and `checksum` are set too.
+- installer: empty unless a worker installs packages at start-up. `component` names one such worker,
+  preferably one that always has a pod. If a worker must install `workers` itself, `hasArchive` and
+  `checksum` are set too.
 - scaler: whether the chart gives KEDA credentials: those of the chart's monitoring user, or on a
   shared broker those of externalBroker.management.
 */}}
@@ -66,7 +67,7 @@
       {{- $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) -}}
     {{- end -}}
 
-    {{- if .installs -}}
+    {{- if and .installs (or (not $.facts.installer.component) (include "rabbitmq-workers.worker.alwaysRuns" .)) -}}
       {{- $_ := set $.facts.installer "component" .component -}}
     {{- end -}}
     {{- if not .hasImage -}}

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof import Release, load_values
+from chartproof import Release, ValuesError, load_values
 from chartproof.chart.values import merge
 from devcluster import CHART
 from tests.chart.support.pods import container, helm_test_pod, pod_specs, violations
@@ -82,6 +82,24 @@ def test_kind_job_is_refused_with_the_upgrade_step(render: Render, section: str)
 
     assert error.startswith("producer.kind is Job")
     assert re.search(f"Job finish.*enabled to false.* to CronJob.*--from=cronjob/{NAME}", error)
+
+
+def test_error_about_another_kind_does_not_offer_job(render: Render) -> None:
+    with pytest.raises(ValuesError, match="CronJob") as caught:
+        render({"producer": {"kind": "StatefulSet"}})
+
+    assert not re.search(r"\bJob\b", str(caught.value))
+
+
+@pytest.mark.parametrize(("has_consumer", "named"), [(True, "consumer"), (False, "import")])
+def test_notes_prefer_the_install_log_of_a_worker_that_has_pods(
+    render: Render, has_consumer: bool, named: str
+) -> None:
+    others = {"producer": {"enabled": False}, "consumer": {"enabled": has_consumer}}
+
+    notes = render(others | {"workers": {"import": {"role": "producer", **SOURCE}}}).notes
+
+    assert re.findall(r"--container install .*component=(\S+)", notes) == [named]
 
 
 def test_worker_that_is_off_may_keep_kind_job(render: Render) -> None:
