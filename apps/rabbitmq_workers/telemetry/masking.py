@@ -5,10 +5,14 @@ begun to match a value, it never backtracks.
 """
 
 import re
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Any
 
 MASK = "***"
 MAX_LENGTH = 65_536
 """The most characters to keep of any text. Masking megabytes would take seconds."""
+MAX_DEPTH = 30
 
 _NAME = r"""(?:
     password | passwd | passphrase | pwd | secret | token | signature | credential
@@ -16,6 +20,7 @@ _NAME = r"""(?:
 )"""
 _QUOTED = r"""b? (?: " (?: [^"\\\n] | \\. )*+ "? | ' (?: [^'\\\n] | \\. )*+ '? )"""
 
+SECRET_NAME = re.compile(rf"(?: {_NAME} | authorization | cookie ) \Z", re.IGNORECASE | re.VERBOSE)
 AFTER_SCHEME = re.compile(r"(?<=://)(?:(?!://)\S)++")
 HOST_AND_PORT = re.compile(r"""(?:\[[^\]]*+\]|[^:/@]*+):\d{1,5}[/?"',]""")
 NAMED_SECRETS = [
@@ -64,6 +69,36 @@ def mask_secrets(text: str, max_length: int = MAX_LENGTH) -> str:
         for pattern in NAMED_SECRETS:
             text = pattern.sub(rf"\1{MASK}", text)
     return text
+
+
+def mask_nested(value: object, parents: tuple[int, ...] = ()) -> Any:
+    """Return a copy of nested dicts and lists, with the secrets in every text masked.
+
+    Any other object stays as it is, unless its `repr` has a secret.
+    """
+    if isinstance(value, str):
+        return mask_secrets(value)
+    if id(value) in parents or len(parents) > MAX_DEPTH:
+        return "..."
+
+    parents = (*parents, id(value))
+    if isinstance(value, Mapping):
+        return {
+            mask_nested(name): MASK if _is_named_secret(name, each) else mask_nested(each, parents)
+            for name, each in value.items()
+        }
+    if isinstance(value, list):
+        return [mask_nested(each, parents) for each in value]
+
+    with suppress(Exception):  # A `repr` can raise anything.
+        shown = repr(value)
+        if (masked := mask_secrets(shown)) != shown:
+            return masked
+    return value
+
+
+def _is_named_secret(name: object, value: object) -> bool:
+    return isinstance(value, str | bytes) and SECRET_NAME.search(str(name)) is not None
 
 
 def _mask_login(match: re.Match[str]) -> str:

@@ -5,6 +5,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
+from rabbitmq_workers.telemetry.masking import mask_nested
+
 
 @contextmanager
 def own_scope() -> Iterator[None]:
@@ -21,7 +23,7 @@ def own_scope() -> Iterator[None]:
 
 @contextmanager
 def reporting(name: str, error: BaseException | None, fields: Mapping[str, Any]) -> Iterator[None]:
-    """Send one event for the error that the block logs, if the app has set Sentry up.
+    """Send one event, without secrets, for the error that the block logs, if the app uses Sentry.
 
     By default sentry-sdk 2 turns a log record into an event, and version 3 doesn't. So we send the
     event ourselves, and drop any that the SDK makes from the record.
@@ -34,6 +36,7 @@ def reporting(name: str, error: BaseException | None, fields: Mapping[str, Any])
     with ExitStack() as stack:
         with suppress(Exception):  # Monitoring must not stop the worker.
             scope = stack.enter_context(sentry_sdk.new_scope())
+            scope.add_event_processor(lambda event, _hint: mask_nested(event))
             scope.set_context("rabbitmq_workers", dict(fields))
             for tag in fields.keys() & {"queue", "handler"}:
                 scope.set_tag(tag, fields[tag])
