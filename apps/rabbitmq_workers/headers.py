@@ -11,6 +11,11 @@ DUE_AT = "x-due-at"
 """When a delayed message may be handled, in milliseconds since 1970."""
 STALE_AT = "x-stale-at"
 """When a periodic handler's next run is due, in milliseconds since 1970. This run is then stale."""
+EXPIRES_AT = "x-expires-at"
+"""A table of one queue's name, and when the message expires there, in milliseconds since 1970.
+
+The name keeps the time from applying to a handler of dead letters.
+"""
 CARRIED_DELIVERY_COUNT = "x-carried-delivery-count"
 """The failed deliveries of a periodic run before it was copied, which resets the broker's count."""
 REDRIVES = "x-redrives"

@@ -130,7 +130,8 @@ def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
     `user_id`, because the broker refuses one that isn't the publisher's.
     """
     copy = copy_for_forwarding(encoded)
-    copy.drop_headers(headers.RETRIES, headers.CARRIED_DELIVERY_COUNT, *headers.DEATHS)
+    copy.drop_headers(headers.RETRIES, headers.CARRIED_DELIVERY_COUNT, headers.EXPIRES_AT)
+    copy.drop_headers(*headers.DEATHS)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)
 

@@ -10,6 +10,7 @@ from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.requests import ask
 from rabbitmq_workers.amqp.session import Session, SessionListener
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
 from rabbitmq_workers.consume.delivery import (
@@ -123,6 +124,9 @@ class Consumer(SessionListener, ABC):
         attempt = self.scheduler.find_attempt(message, self._failures.count_earlier_attempts)
         message.attempt = attempt.number
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
+        if attempt.expires_at:
+            delivery = delivery._replace(expires_at=attempt.expires_at)
+            expiry.mark(delivery, self.queue)
         self._acks.expect(delivery)
         if message.redelivered:
             self._metrics.redelivered.inc()

@@ -28,6 +28,8 @@ class Delivery(NamedTuple):
     """True if it must not share a batch."""
     first_tag: int = 0
     """The message's first tag in this session, if it has come back for an ordered retry."""
+    expires_at: float = 0.0
+    """When its `expiration` passes, counted from its first delivery; 0 if it has none."""
 
     @property
     def tag(self) -> int:

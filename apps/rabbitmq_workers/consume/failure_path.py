@@ -13,6 +13,7 @@ from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_at
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.requests import ask
 from rabbitmq_workers.app import DEAD_SUFFIX
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, Failure, count_failed_deliveries, identity
 from rabbitmq_workers.consume.inspection import Inspection, Route
@@ -144,9 +145,14 @@ class FailurePath:
             self._dead_letter(delivery, failure)
             return
 
-        self._metrics.retried.labels(failure.handler).inc()
         delay = policy.delay(delivery.attempt, failure.retry_after)
-        attempt = ScheduledAttempt(delivery.attempt + 1, time() + delay if delay else 0.0)
+        if expiry.forbids_retry(delivery, delay):
+            self._dead_letter(delivery, expiry.explain(failure))
+            return
+
+        self._metrics.retried.labels(failure.handler).inc()
+        due_at = time() + delay if delay else 0.0
+        attempt = ScheduledAttempt(delivery.attempt + 1, due_at, delivery.expires_at)
         self._scheduler.retry(delivery, attempt)
 
     def record_consumer_timeout(self, running: Iterable[Delivery]) -> None:
@@ -204,6 +210,9 @@ class FailurePath:
         key = route.key or delivery.as_received().original_routing_key
         frame_max = self._acks.last_session.frame_max
         copy = annotate(delivery, failure, self._spec.queue, frame_max)
+        if delivery.expires_at and route == self._inspection.own_route != self._inspection.dead_queue:
+            expires_at = expiry.encode(self._spec.queue, delivery.expires_at)
+            copy.set_header(headers.EXPIRES_AT, expires_at)
         if room_in_frame(frame_max, copy) < -SPARE_ROOM:
             copy = copy_for_new_attempt(delivery.method, delivery.properties)
 

@@ -17,6 +17,7 @@ from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry, acts_as, ungroup
+from rabbitmq_workers.headers import EXPIRES_AT
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime import loader
@@ -151,9 +152,13 @@ class Reporter:
 
     def _may_dead_letter(self, messages: list[Message], failure: Failure) -> bool:
         with suppress(Exception):  # The handler may have modified the messages.
-            if not any(self.policy.is_last(message.attempt) for message in messages):
+            if not any(map(self._may_be_last, messages)):
                 return failure.result is Result.REJECTED
         return True
+
+    def _may_be_last(self, message: Message) -> bool:
+        may_expire = bool(message.properties.expiration) or EXPIRES_AT in message.headers
+        return may_expire or self.policy.is_last(message.attempt)
 
     def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
         """Return True if a failed batch must run again one message at a time.

@@ -75,7 +75,7 @@ class RestartState(NamedTuple):
     """The health server's socket. It stays open, so that no probe is refused."""
     counts: dict[str, float]
     """The metrics' counters, carried over since their last increase may not have been scraped."""
-    attempts: dict[str, dict[str, tuple[int, float]]]
+    attempts: dict[str, dict[str, tuple[int, float, float]]]
     """The result of `RetryScheduler.export_attempts`, by queue."""
 
 

@@ -4,6 +4,7 @@ import logging
 from collections import deque
 from typing import NamedTuple
 
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.options import HandlerOptions, parse_backoff
@@ -149,7 +150,9 @@ class Split:
         message = delivery.as_received()
         message.attempt = delivery.attempt
         message.redelivered = True  # The batch may have handled it before it failed.
-        return delivery._replace(message=message)
+        delivery = delivery._replace(message=message)
+        expiry.mark(delivery, self._queue)
+        return delivery
 
 
 def is_final(outcome: Outcome, policy: RetryPolicy) -> bool:

@@ -12,6 +12,7 @@ from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Publication, Sender
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, count_failed_deliveries, identity
 from rabbitmq_workers.errors import BadMessageError
@@ -44,6 +45,8 @@ class ScheduledAttempt(NamedTuple):
     number: int
     due_at: float
     """Seconds since 1970; 0 for at once."""
+    expires_at: float = 0.0
+    """See `Delivery.expires_at`."""
 
 
 FIRST_ATTEMPT = ScheduledAttempt(number=1, due_at=0.0)
@@ -117,21 +120,22 @@ class RetryScheduler:
 
         The broker's delivery count plays no part: restarts and lost connections raise it too.
         """
-        if not (message.properties.headers or message.redelivered):
+        if not (message.properties.headers or message.redelivered or message.properties.expiration):
             return FIRST_ATTEMPT
 
         retries = headers.read_count(message.headers, headers.RETRIES)
         number = max(retries, count_earlier(message)) + 1
-        attempt = ScheduledAttempt(number, delays.read_due_time(message.headers))
+        due_at = delays.read_due_time(message.headers)
+        attempt = ScheduledAttempt(number, due_at, expiry.find(message, self._queue))
         if message.redelivered and self._attempts:
             return max(attempt, self._attempts.get(identity(message), attempt))
         return attempt
 
-    def export_attempts(self) -> dict[str, tuple[int, float]]:
+    def export_attempts(self) -> dict[str, tuple[int, float, float]]:
         """Return the newest remembered attempts, so that they survive a restart."""
         return dict(list(self._attempts.items())[-MAX_EXPORTED:])
 
-    def import_attempts(self, attempts: Mapping[str, tuple[int, float]]) -> None:
+    def import_attempts(self, attempts: Mapping[str, tuple[int, float, float]]) -> None:
         """Restore the attempts that `export_attempts` returned before a restart."""
         for key, attempt in attempts.items():
             self._attempts[key] = ScheduledAttempt(*attempt)
@@ -164,7 +168,7 @@ class RetryScheduler:
             else:
                 self._acks.requeue([delivery])
 
-        copy = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt, due_at=0.0))
+        copy = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt, 0.0), self._queue)
         copy.set_header(headers.REPUBLISHED, True)
         self.copies.publish(delivery, copy, (DEFAULT_EXCHANGE, self._queue), on_copied)
 
@@ -213,7 +217,7 @@ class RetryScheduler:
         """Publish a copy to the delay queue that fits, or to the queue itself if it is due."""
         hop = delays.next_hop(self._queue, attempt.due_at - time())
 
-        copy = copy_for_attempt(delivery, attempt)
+        copy = copy_for_attempt(delivery, attempt, self._queue)
         if hop.expiration:
             copy.set_expiration(hop.expiration)
 
@@ -282,12 +286,16 @@ class RetryScheduler:
             self._attempts.popitem(last=False)
 
 
-def copy_for_attempt(delivery: Delivery, attempt: ScheduledAttempt) -> VerbatimProperties:
+def copy_for_attempt(
+    delivery: Delivery, attempt: ScheduledAttempt, queue: str
+) -> VerbatimProperties:
     """Return the properties of a copy that says which attempt it is, and when it is due."""
     copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.drop_headers(headers.DUE_AT)
     if attempt.due_at:
         copy.set_header(headers.DUE_AT, delays.encode_due_time(attempt.due_at))
+    if delivery.expires_at:
+        copy.set_header(headers.EXPIRES_AT, expiry.encode(queue, delivery.expires_at))
     if attempt.number > 1:
         copy.set_header(headers.RETRIES, attempt.number - 1)
         copy.set_header(headers.REPUBLISHED, True)

@@ -7,8 +7,9 @@ from typing import NamedTuple
 from pika import spec
 
 from rabbitmq_workers import headers
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.backlog import Backlog
-from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
+from rabbitmq_workers.consume.delivery import Delivery, Failure, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.retries import Split, divide, is_final
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt, copy_for_attempt
@@ -79,10 +80,13 @@ class MessageResult:
     def reason(self) -> str | None:
         """Why the message became a dead letter, or None if it didn't.
 
-        The reason is `rejected`, or `delivery_limit` if the message's retries ran out.
+        The reason is `rejected`, `delivery_limit` if the message's retries ran out, or `expired`
+        if its retry delays outlast its `expiration`.
         """
         if self.dead is None:
             return None
+        if self.dead.headers.get(headers.EXCEPTION_TYPE) == expiry.Expired.__name__:
+            return "expired"
         if self.results[-1].failed:
             return "delivery_limit"
         return "rejected"
@@ -160,7 +164,8 @@ class MemoryConsumer:
 
         copy = Message.delivered(method, properties, message.body)  # A handler may change it.
         copy.attempt = headers.read_count(copy.headers, headers.RETRIES) + 1
-        return Delivery(None, method, properties.encoded, copy.body, copy.attempt, copy)
+        delivery = Delivery(None, method, properties.encoded, copy.body, copy.attempt, copy)
+        return delivery._replace(expires_at=expiry.find(copy, self._queue))
 
     def _handle(self, batch: list[Delivery], caller: Caller) -> None:
         """Call the handler, and look for the bad messages of a batch that fails as a whole."""
@@ -220,10 +225,12 @@ class MemoryConsumer:
             return None
 
         policy = self._dispatcher.policy(outcome.handler)
+        delay = policy.delay(delivery.attempt, failure.retry_after)
         if is_final(outcome, policy):
-            letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
-            exchange, key = self._dead_letter_route(delivery.as_received().original_routing_key)
-            history.dead = as_delivered(delivery.body, letter, key, exchange)
+            history.dead = self._create_dead_letter(delivery, failure)
+        elif expiry.forbids_retry(delivery, delay):
+            history.dead = self._create_dead_letter(delivery, expiry.explain(failure))
+        if history.dead:
             return None
 
         if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:
@@ -233,9 +240,17 @@ class MemoryConsumer:
             )
             raise RuntimeError(reason) from error
 
-        retry = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt + 1, due_at=0.0))
+        if delivery.expires_at:  # The retry doesn't wait, so its expiration comes sooner instead.
+            delivery = delivery._replace(expires_at=delivery.expires_at - delay)
+
+        retry = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt + 1, 0.0), self._queue)
         copy = self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
         return copy._replace(first_tag=delivery.place)
+
+    def _create_dead_letter(self, delivery: Delivery, failure: Failure) -> Message:
+        letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
+        exchange, key = self._dead_letter_route(delivery.as_received().original_routing_key)
+        return as_delivered(delivery.body, letter, key, exchange)
 
 
 def _is_intended(error: BaseException) -> bool:

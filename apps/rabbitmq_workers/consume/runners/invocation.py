@@ -10,6 +10,7 @@ from contextlib import (
 )
 from typing import Any, NamedTuple
 
+from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.retries import RetryPolicy
@@ -189,13 +190,18 @@ class Invocation:
         if self._is_periodic and is_stale(messages[0]):
             return Call([], []), self.reporter.report_skipped(messages[0])
 
-        decode = self._signature.decode
-        if decode is None:
-            return Call(messages, messages), {}
-
-        call = Call([], [])
         failures: Failures = {}
         for message in messages:
+            if message.properties.headers and expiry.has_passed(message, self._queue):
+                failures |= self.reporter.report([message], expiry.Expired(expiry.HAS_EXPIRED))
+        valid = [each for each in messages if each not in failures] if failures else messages
+
+        decode = self._signature.decode
+        if decode is None:
+            return Call(valid, valid), failures
+
+        call = Call([], [])
+        for message in valid:
             try:
                 call.payloads.append(decode(message))
             except BaseException as error:  # A validator may raise anything.
