@@ -17,7 +17,7 @@ EXPIRES_AT = "x-expires-at"
 The name keeps the time from applying to a handler of dead letters.
 """
 CARRIED_DELIVERY_COUNT = "x-carried-delivery-count"
-"""The failed deliveries of a periodic run before it was copied, which resets the broker's count."""
+"""The failed deliveries of a message before it was copied, which resets the broker's count."""
 REDRIVES = "x-redrives"
 """How often `workers dead redrive` has sent the message back."""
 AUDIT_ID = "x-audit-id"

@@ -117,8 +117,8 @@ class QueueOptions(ConsumerOptions, total=False):
     dead_letters: Literal["worker", "broker", "off"]
     """Who provides the place for dead letters. By default (worker), the worker declares QUEUE.dead
     if the queue has no such place, and exits if it may not. With broker or off, the worker declares
-    nothing, and rejects a message whose dead letter it can't publish. Use broker if a policy gives
-    the queue a dead-letter exchange, and off to drop the message."""
+    nothing at its start, and rejects a message whose dead letter it can't publish. Use broker if a
+    policy gives the queue a dead-letter exchange, and off to drop the message."""
 
     hint_dead_letters: Annotated[str, Field(default="")]
     """What the chart has asked the broker for: policy if the queue dead-letters, or else off."""

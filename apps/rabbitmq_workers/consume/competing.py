@@ -6,7 +6,7 @@ from typing import Any
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.backlog import StopCondition
-from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer
+from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer, may_be_poison
 from rabbitmq_workers.consume.delivery import Delivery
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
@@ -41,6 +41,7 @@ class CompetingConsumer(Consumer):
         self._prefetch = Prefetch(
             self._subscription, self._acks, self._options["prefetch"], settings.prefetch_bytes
         )
+        self._guard.on_renewed = self._widen_for_renewals
 
     def tick(self) -> None:
         """After the usual tick, run the next isolated message or resume the subscription."""
@@ -55,7 +56,11 @@ class CompetingConsumer(Consumer):
             else:
                 self._is_isolating = False
 
-        if self._subscription.is_active:
+        if session.version >= FREE_NACKS_SINCE and self._guard.holds_risky_message:
+            self._guard.pause()
+            self._subscription.cancel(session)
+            self._requeue(self.scheduler.release())
+        elif self._subscription.is_active:
             self._free_prefetch(session)
         elif self._may_resume:
             self._prefetch.start(session)
@@ -89,6 +94,11 @@ class CompetingConsumer(Consumer):
         self._prefetch.adjust(self._acks.last_session)
         super()._postpone(delivery, attempt)
 
+    def _widen_for_renewals(self, renewed: Delivery) -> None:
+        """Renew many at once, unless their copies may have to run alone."""
+        if not may_be_poison(renewed.message):
+            self._prefetch.adjust(self._acks.last_session)
+
     def _isolate(self, delivery: Delivery) -> None:
         self._subscription.cancel(self._acks.last_session)
         self._to_isolate.append(delivery)
@@ -98,7 +108,7 @@ class CompetingConsumer(Consumer):
     def _may_resume(self) -> bool:
         if self._subscription.is_cancelling or self._is_isolating or self._is_inspecting:
             return False
-        return self._prefetch.has_room
+        return self._prefetch.has_room and not self._guard.is_paused
 
     @property
     def _is_held_up(self) -> bool:

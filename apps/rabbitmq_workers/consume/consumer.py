@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.requests import ask
-from rabbitmq_workers.amqp.session import Session, SessionListener
+from rabbitmq_workers.amqp.session import TICK, Session, SessionListener
 from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
@@ -21,12 +21,13 @@ from rabbitmq_workers.consume.delivery import (
 )
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.inspection import Inspection
+from rabbitmq_workers.consume.limit_guard import LimitGuard
 from rabbitmq_workers.consume.retries import Split, divide, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription
 from rabbitmq_workers.dispatch import NO_HANDLER
-from rabbitmq_workers.headers import DEATH
+from rabbitmq_workers.headers import CARRIED_DELIVERY_COUNT, DEATH
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.settings import ConsumerSettings
@@ -94,6 +95,9 @@ class Consumer(SessionListener, ABC):
         self._failures = FailurePath(
             runner, self.scheduler, self._inspection, self._acks, sender, metrics
         )
+        self._guard = LimitGuard(
+            self.queue, self._inspection, self._acks, self.scheduler.copies, sender
+        )
         self._backlog = Backlog(options["batch"], options["batch_wait"], runner.dispatcher)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
@@ -128,14 +132,26 @@ class Consumer(SessionListener, ABC):
             delivery = delivery._replace(expires_at=attempt.expires_at)
             expiry.mark(delivery, self.queue)
         self._acks.expect(delivery)
+
         if message.redelivered:
             self._metrics.redelivered.inc()
+        if message.redelivered and self._wants_deliveries:
+            admit = partial(self._admit, delivery, attempt, properties.unreadable)
+            self._guard.renew(delivery, attempt, otherwise=admit)
+        else:
+            message.redelivered |= CARRIED_DELIVERY_COUNT in message.headers
+            self._admit(delivery, attempt, properties.unreadable)
 
+    def _admit(
+        self, delivery: Delivery, attempt: ScheduledAttempt, unreadable: list[str | bytes]
+    ) -> None:
+        """Accept a message, unless it must wait, fail without a call, or run alone."""
+        message = delivery.message
         if not self._wants_deliveries:
             self._requeue([delivery])
-        elif attempt.due_at > time() and not self._failures.is_near_delivery_limit(message):
+        elif attempt.due_at > time() and not self._failures.is_at_delivery_limit(message):
             self._postpone(delivery, attempt)
-        elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
+        elif failure := self._failures.fail_unhandled(delivery, unreadable):
             self._metrics.count(failure.handler, failure.result, 0.0)
         elif self._runs_may_overlap and self._hold_back_run(delivery):
             return
@@ -195,7 +211,7 @@ class Consumer(SessionListener, ABC):
         """False if a delivery can go straight to the runner, which is the usual and faster path."""
         if self._options["batch"] > 1 or self._settings.count or self._splits:
             return True
-        return self._subscription.is_replacing or bool(self._backlog)
+        return self._subscription.is_replacing or self._guard.is_renewing or bool(self._backlog)
 
     def _run_alone(self, delivery: Delivery) -> None:
         """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
@@ -216,6 +232,8 @@ class Consumer(SessionListener, ABC):
         """Step 2: the runner gets what the batch size and MQ_COUNT allow."""
         if self._subscription.is_replacing:
             return  # Wait: an ack now would make the broker deliver more to the old subscription.
+        if self._guard.is_renewing:
+            return
 
         while self._backlog:
             limit = self._reserve(self._options["batch"])
@@ -251,6 +269,7 @@ class Consumer(SessionListener, ABC):
 
     def begin(self, session: Session) -> None:
         """Inspect the queue and subscribe, unless draining."""
+        self._guard.begin()
         self._acks.begin(session)
         if self._draining:
             session.ready = True
@@ -262,10 +281,15 @@ class Consumer(SessionListener, ABC):
         ask(session, self._inspection.check(session), partial(self._on_inspected, session))
 
     def _on_inspected(self, session: Session, failure: ConnectionFailure | None) -> None:
+        if self._guard.is_paused and not (failure or self._draining):
+            session.call_later(TICK, partial(self._on_inspected, session, None))
+            return
+
         self._is_inspecting = False
+        self.scheduler.keeps_routing_keys = self._inspection.needs_routing_keys
         if failure:
             session.close(failure)
-        elif not self._draining:
+        elif session.open and not self._draining:
             self._subscribe(session)
 
     def tick(self) -> None:
@@ -277,6 +301,7 @@ class Consumer(SessionListener, ABC):
             self._requeue(self._runner.remove_unstarted())
 
         self._failures.tick()
+        self._guard.tick()
         self._collect()
         self._acks.flush()
 
@@ -349,7 +374,9 @@ class Consumer(SessionListener, ABC):
     def _report_hold_up(self) -> None:
         """Log an error and fail the readiness check while waiting messages stop this worker."""
         status = self._metrics.status
-        if not (self.scheduler.held and self._is_held_up):
+        if self._guard.is_paused:
+            status.not_ready_reason = "paused until the broker accepts messages"
+        elif not (self.scheduler.held and self._is_held_up):
             self._flowed_at = monotonic()
             status.not_ready_reason = None
         elif monotonic() - self._flowed_at > HELD_UP_SECONDS and not status.not_ready_reason:

@@ -84,8 +84,7 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
 
     if spec := app.consumers.get(queue):
         if not gets_dead_letters(app, queue):
-            # This limit catches messages that crash the worker. Before 4.3, nacks count too.
-            policy["delivery-limit"] = 5 if version >= (4, 3) else 10
+            policy["delivery-limit"] = policy_delivery_limit(version)
         elif version >= (4, 0):
             policy["delivery-limit"] = -1
 
@@ -96,6 +95,11 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
 
     found["queues"].append(_queue(queue, arguments))
     found["policies"].append(_policy(queue, policy))
+
+
+def policy_delivery_limit(version: Version) -> int:
+    """Return the limit that catches messages that crash the worker. Before 4.3, nacks count too."""
+    return 5 if version >= (4, 3) else 10
 
 
 def dead_letter_arguments(version: Version) -> Entry:

@@ -53,7 +53,7 @@ def identity(message: Message) -> str:
 
 
 def count_failed_deliveries(message: Message) -> int:
-    """Return a quorum queue's delivery count, plus the count that a periodic run's copy carries."""
+    """Return a quorum queue's delivery count, plus the count that a copy carries."""
     count = read_count(message.headers, CARRIED_DELIVERY_COUNT)
     if message.redelivered:
         count += read_count(message.headers, DELIVERY_COUNT)

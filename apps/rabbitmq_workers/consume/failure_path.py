@@ -35,10 +35,11 @@ LONGEST_TRACEBACK = 16 * 1024
 """The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
 """How long a message that can't become a dead letter waits in a delay queue for another attempt."""
-NEAR_DELIVERY_LIMIT = (
-    "The broker has counted {count} failed deliveries of this message, and would soon drop it at"
-    " the queue's delivery limit. Check whether a handler crashes its worker, or whether the worker"
-    " keeps losing its connection."
+MAX_ROUNDS = 3
+"""The rejects of one message that prove a dead-letter route to lead straight back."""
+AT_DELIVERY_LIMIT = (
+    "After {count} failed deliveries, this message has used up its queue's delivery limit. Check"
+    " whether a handler crashes its worker, or whether the worker keeps losing its connection."
 )
 CONSUMER_TIMED_OUT = (
     "The broker took the message back, probably because this worker held it for longer than the"
@@ -95,27 +96,27 @@ class FailurePath:
 
         That is the usual retry of a pika program: reject, wait in a queue with a TTL, and return.
         """
-        if not self._inspection.may_declare:
+        if not self._spec.options["inspect_queue"]:
             return 0
 
-        rejects = sum(
-            headers.read_count(death, "count")
-            for death in _read_deaths(message)
-            if (death.get("queue"), death.get("reason")) == (self._spec.queue, "rejected")
-        )
+        rejects = self._count_rejects(message)
         if not self._has_come_back(message):
             return rejects
         return rejects + headers.read_count(message.headers, headers.ATTEMPTS)
 
-    def is_near_delivery_limit(self, message: Message) -> bool:
-        """Return True if a message has used three quarters of its queue's delivery limit.
+    def is_at_delivery_limit(self, message: Message) -> bool:
+        """Return True if a message has used up the delivery limit of a queue that would drop it.
 
-        The rest is spare, since the worker may die before the dead letter is confirmed.
+        A message that couldn't be renewed gets three quarters of the limit. The rest is spare,
+        since the worker may die before the dead letter is confirmed.
         """
         limit = self._inspection.delivery_limit
         if not (limit and message.redelivered):
             return False
-        return count_failed_deliveries(message) >= limit - limit // 4
+
+        carried = headers.read_count(message.headers, headers.CARRIED_DELIVERY_COUNT)
+        at_broker = headers.read_count(message.headers, headers.DELIVERY_COUNT)
+        return carried > limit or at_broker >= limit - limit // 4
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """If a message must not reach the handler, fail it and return the failure."""
@@ -128,8 +129,8 @@ class FailurePath:
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
         elif self._is_periodic and _has_lost_too_many_calls(message):
             error = Reject(TOO_MANY_LOST_CALLS)
-        elif self.is_near_delivery_limit(message):
-            error = Reject(NEAR_DELIVERY_LIMIT.format(count=count_failed_deliveries(message)))
+        elif self.is_at_delivery_limit(message):
+            error = Reject(AT_DELIVERY_LIMIT.format(count=count_failed_deliveries(message)))
         else:
             return None
 
@@ -186,21 +187,32 @@ class FailurePath:
         if own is None or message.headers.get(headers.FAILED_QUEUE) != self._spec.queue:
             return False
 
-        has_waited = any(
-            death.get("reason") == "expired" and not find_owner(str(death.get("queue")))
+        return _has_waited(message) or message.exchange == own.exchange != ""
+
+    def _is_back_after_reject(self, message: Message) -> bool:
+        """Return True if the broker's dead-letter route has returned a rejected message."""
+        return self._count_rejects(message) >= (1 if _has_waited(message) else MAX_ROUNDS)
+
+    def _count_rejects(self, message: Message) -> int:
+        return sum(
+            headers.read_count(death, "count")
             for death in _read_deaths(message)
+            if (death.get("queue"), death.get("reason")) == (self._spec.queue, "rejected")
         )
-        return has_waited or message.exchange == own.exchange != ""
+
+    def _may_lead_back(self, route: Route) -> bool:
+        return route == self._inspection.own_route != self._inspection.dead_queue
 
     def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
-        inspection = self._inspection
-        is_looping = inspection.target == inspection.own_route != inspection.dead_queue
+        target = self._inspection.target
         if self._rejects_at_once:
             self._reject(delivery, failure, UnconfirmedError(self._sender.stall_reason))
-        elif is_looping and inspection.may_declare and self._has_come_back(delivery.as_received()):
+        elif not (self._may_lead_back(target) and self._has_come_back(delivery.as_received())):
+            self._publish(delivery, failure, target, is_last_try=False)
+        elif self._inspection.may_declare:
             self._declare_and_publish(delivery, failure)
         else:
-            self._publish(delivery, failure, inspection.target, is_last_try=False)
+            self._try_later(delivery, failure, "The queue's dead-letter route leads back to it.")
 
     def _publish(
         self, delivery: Delivery, failure: Failure, route: Route, is_last_try: bool
@@ -210,7 +222,7 @@ class FailurePath:
         key = route.key or delivery.as_received().original_routing_key
         frame_max = self._acks.last_session.frame_max
         copy = annotate(delivery, failure, self._spec.queue, frame_max)
-        if delivery.expires_at and route == self._inspection.own_route != self._inspection.dead_queue:
+        if delivery.expires_at and self._may_lead_back(route):
             expires_at = expiry.encode(self._spec.queue, delivery.expires_at)
             copy.set_header(headers.EXPIRES_AT, expires_at)
         if room_in_frame(frame_max, copy) < -SPARE_ROOM:
@@ -224,6 +236,7 @@ class FailurePath:
         self, delivery: Delivery, failure: Failure, is_last_try: bool, error: Exception | None
     ) -> None:
         is_last_stop = self._spec.queue.endswith(DEAD_SUFFIX)
+        is_looping = error is not None and self._is_back_after_reject(delivery.as_received())
         if error is None:
             self._acks.audit_dead_letter(delivery.as_received())
             self._acks.ack(delivery)
@@ -231,8 +244,13 @@ class FailurePath:
             self._log("dead_lettered", logging.WARNING, delivery, failure)
         elif is_last_stop:
             self._try_later(delivery, failure, "A dead-letter queue has none of its own.")
-        elif self._inspection.leaves_to_broker:
+        elif self._inspection.leaves_to_broker and not is_looping:
             self._reject(delivery, failure, error)
+        elif self._spec.options["dead_letters"] == "off":
+            self._acks.ack(delivery)
+            self._metrics.given_up.inc()
+            reason = "The queue's dead-letter route leads back, so the worker dropped the message."
+            self._log("given_up", logging.ERROR, delivery, failure, reason=reason)
         elif self._inspection.may_declare and not is_last_try:
             self._declare_and_publish(delivery, failure)
         else:
@@ -321,6 +339,14 @@ def annotate(
 def _read_deaths(message: Message) -> list[dict[str, Any]]:
     deaths = message.headers.get(headers.DEATH)
     return [each for each in deaths if isinstance(each, dict)] if isinstance(deaths, list) else []
+
+
+def _has_waited(message: Message) -> bool:
+    """Return True if the message has waited in a queue with a TTL, other than our delay queues."""
+    return any(
+        death.get("reason") == "expired" and not find_owner(str(death.get("queue")))
+        for death in _read_deaths(message)
+    )
 
 
 def _has_lost_too_many_calls(message: Message) -> bool:

@@ -15,7 +15,11 @@ from rabbitmq_workers.amqp.requests import (
 )
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import DEAD_SUFFIX
-from rabbitmq_workers.consume.definitions import Version, dead_letter_arguments
+from rabbitmq_workers.consume.definitions import (
+    Version,
+    dead_letter_arguments,
+    policy_delivery_limit,
+)
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
@@ -44,8 +48,16 @@ DECLARED = (
     "The worker has declared {names} for failed messages. Check that none of your policies matches"
     " these names, because a TTL or a length limit would drop the messages. If a policy gives"
     " {queue!r} a dead-letter exchange, set MQ_DEAD_LETTERS=broker and delete the new queues."
-    " If a policy gives it a delivery limit below 16 and no such exchange, repeated crashes can"
-    " still drop messages."
+)
+ORDER_OR_LIMIT = (
+    "The worker can't reset a message's delivery count without changing the order of {queue!r}. So"
+    " if a policy lowers the queue's delivery limit, repeated crashes can make the broker drop a"
+    " message. To rule that out, give the queue a dead-letter exchange and set"
+    " MQ_DEAD_LETTERS=broker."
+)
+ZERO_LIMIT = (
+    "The queue {queue!r} has a delivery limit of 0, so one crash or lost connection can make the"
+    " broker drop every message that the worker holds. To keep them, use a higher x-delivery-limit."
 )
 
 
@@ -65,7 +77,7 @@ class Inspection:
     """Finds or declares the place for a queue's dead letters. The first row that fits applies.
 
     | the queue                                | the worker                                    |
-    | is the chart's, or has MQ_DEAD_LETTERS   | declares nothing                              |
+    | is the chart's, or has MQ_DEAD_LETTERS   | declares nothing at its start                 |
     | has NAME.dead                            | declares nothing                              |
     | has a dead-letter route in its arguments | uses it, and declares delay queues if it may  |
     | is auto-delete                           | declares nothing, and rejects                 |
@@ -78,11 +90,16 @@ class Inspection:
         self.dead_queue = Route("", spec.dead_name)
         self.own_route: Route | None = None
         """The dead-letter route in the queue's arguments."""
+        self.may_drop = False
+        """True if the broker may drop a message at the delivery limit, and not dead-letter it."""
         self.delivery_limit: int | None = None
-        """The failed deliveries after which the broker may drop a message."""
+        """The limit that the worker applies itself, with `may_drop`."""
+        self.is_ordered = is_ordered(spec.options)
+        self.needs_routing_keys = False
+        """True if the broker may route a rejected message by the key that it was delivered with."""
         self.leaves_to_broker = spec.options["dead_letters"] != "worker"
-        """True if the worker may always reject a message whose dead letter it can't publish."""
-        self.may_declare = spec.options["inspect_queue"] and not self.leaves_to_broker
+        """True if the worker may reject a message whose dead letter it can't publish."""
+        self.may_declare = False
         self.is_done = False
         """True once the queue has passed, so that a later session needn't ask again."""
 
@@ -93,14 +110,19 @@ class Inspection:
 
     def check(self, session: Session) -> Steps[ConnectionFailure | None]:
         """Apply the table, and return why the worker may take no message, if so."""
-        if self._spec.options["inspect_queue"] and not self.is_done:
+        if self.is_done:
+            return None
+
+        if self._spec.options["inspect_queue"]:
             failure = yield from self._inspect(session)
             self.is_done = failure is None
             return failure
 
-        if self._is_hinted and not (self.is_done or self.leaves_to_broker):
+        if self.leaves_to_broker:
+            yield from self._check_routing_keys({})
+        elif self._is_hinted:
             is_safe = yield from self.prove_route()
-            self.delivery_limit = None if is_safe else _find_limit({}, session.version)
+            yield from self._choose_limit({}, session.version, is_safe)
         return None
 
     def prove_route(self) -> Steps[bool]:
@@ -148,17 +170,46 @@ class Inspection:
         if (yield from self._loses_order(found, session.version)):
             text = LOSES_ORDER.format(queue=self._queue)
             return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
-        if self._spec.options["dead_letters"] != "worker":
+
+        mode = self._spec.options["dead_letters"]
+        self.may_declare = mode != "off" and not found.get("auto_delete")
+        if mode != "worker":
+            yield from self._check_routing_keys(found)
             return None
 
         self.own_route = _find_route(self._queue, found)
-        has_safe_route = self.own_route == self.dead_queue
-        self.delivery_limit = None if has_safe_route else _find_limit(found, session.version)
-        self.may_declare = not found.get("auto_delete")
+        is_safe = self.own_route == self.dead_queue or found.get("x-queue-type") == "classic"
+        yield from self._choose_limit(found, session.version, is_safe)
 
         problem = yield from self._provide_target(session.version)
         self.leaves_to_broker = bool(problem) and not self.may_declare
         return self._refuse(session, problem) if problem and self.may_declare else None
+
+    def _check_routing_keys(self, found: dict[str, Any]) -> Steps[None]:
+        if self._spec.options["dead_letters"] == "broker":
+            has_fixed_key = "x-dead-letter-routing-key" in found
+            self.needs_routing_keys = not has_fixed_key and bool((yield from self.target.find()))
+
+    def _choose_limit(self, found: dict[str, Any], version: Version, is_safe: bool) -> Steps[None]:
+        """Set `may_drop` and `delivery_limit`, and warn if the worker can't prevent a drop."""
+        self.may_drop = not is_safe
+        self.delivery_limit = None if is_safe else _find_limit(found, version)
+        if is_safe:
+            return
+
+        has_our_policy = yield from self._has_our_policy()
+        if self.delivery_limit == 0:
+            self._warn("unprotected", ZERO_LIMIT)
+        elif self.is_ordered and not has_our_policy:
+            self._warn("unprotected", ORDER_OR_LIMIT)
+        elif not self.is_ordered and found.get("x-delivery-limit") is None:
+            # Renewed messages never reach a policy's limit, so the worker needs one of its own.
+            ours = policy_delivery_limit(version)
+            self.delivery_limit = ours if has_our_policy else DEFAULT_DELIVERY_LIMIT
+
+    def _has_our_policy(self) -> Steps[bool]:
+        """Look for the exchange of `workers definitions`. Another policy may still win."""
+        return not (yield from find_exchange(self._spec.dead_name))
 
     def _provide_target(self, version: Version) -> Steps[str]:
         """Choose `target`, and declare what is missing. Returns what went wrong, or ""."""
@@ -189,10 +240,9 @@ class Inspection:
 
     def _loses_order(self, found: dict[str, Any], version: Version) -> Steps[bool]:
         """Return True if the queue is ordered, but would put a nacked message at its tail."""
-        if version >= (4, 3) or not is_ordered(self._spec.options) or _find_limit(found, version):
+        if version >= (4, 3) or not self.is_ordered or _find_limit(found, version):
             return False
-        # `workers definitions` and the chart create this exchange, and a policy with a limit.
-        if not (yield from find_exchange(self._spec.dead_name)):
+        if (yield from self._has_our_policy()):
             return False
 
         if not found:

@@ -78,6 +78,8 @@ class RetryScheduler:
             self._wait, may_copy=False
         )
         """How a retry waits with `keeps_order`. `OrderedBatchConsumer` replaces this function."""
+        self.keeps_routing_keys = False
+        """True if no copy may replace a routing key, so such messages wait in the worker."""
         self._runs_may_overlap = runs_may_overlap
         self._keeps_order = keeps_order
         self._queue = queue
@@ -153,6 +155,9 @@ class RetryScheduler:
         """
         if self._keeps_order and self._attempts.get(identity(delivery.as_received())) == attempt:
             self.keep_in_place(delivery, attempt)
+        elif self._must_keep_key(delivery):
+            self._holds_more = True
+            self._wait(delivery, attempt, may_copy=False)
         else:
             self._copy_to_delay_queue(delivery, attempt)
 
@@ -161,6 +166,9 @@ class RetryScheduler:
 
         This uses up no retry, and doesn't raise the broker's delivery count.
         """
+        if self._must_keep_key(delivery):
+            self._acks.requeue([delivery])
+            return
 
         def on_copied(error: Exception | None) -> None:
             if error is None:
@@ -210,6 +218,9 @@ class RetryScheduler:
         """Forget the unsettled messages, which the broker redelivers. Remember their attempts."""
         self.copies.end()
         self._waiting.clear()
+
+    def _must_keep_key(self, delivery: Delivery) -> bool:
+        return self.keeps_routing_keys and delivery.method.routing_key != self._queue
 
     def _copy_to_delay_queue(
         self, delivery: Delivery, attempt: ScheduledAttempt, has_waited: bool = False

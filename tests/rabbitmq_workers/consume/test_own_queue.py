@@ -102,6 +102,37 @@ def user(harness, configure="^$", write=".*", read=".*"):
     broker.delete_user(name)
 
 
+@contextmanager
+def policy(harness, **definition):
+    """Give the queue a policy, which no worker can see."""
+    path = f"/api/policies/%2F/{harness.queue}"
+    keys = {name.replace("_", "-"): value for name, value in definition.items()}
+    body = {"pattern": f"^{harness.queue}$", "definition": keys}
+    assert harness.broker.ask(path, "PUT", body)[0] == 201
+    yield
+    harness.broker.ask(path, "DELETE")
+
+
+def declare_with_loop(harness, milliseconds=200):
+    """Declare the queue with the usual retry loop of a pika program."""
+    wait = f"{harness.queue}.failed"
+    back = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": harness.queue}
+    harness.broker.declare(wait, x_message_ttl=milliseconds, **back)
+    declare(harness, x_dead_letter_exchange="", x_dead_letter_routing_key=wait)
+
+
+def run_until_dead_letter(harness, **variables):
+    """Restart the worker after each crash, and return the workers."""
+    workers = []
+    while not workers or workers[-1].ended:
+        worker = start(harness, **variables)
+        workers.append(worker)
+        worker.until(
+            lambda worker=worker: worker.ended or worker.find("dead_lettered"), "its end", 30
+        )
+    return workers
+
+
 def fail_deliveries(harness, times):
     """Raise the delivery count of the queue's first message."""
     with harness.broker.channel() as channel:
@@ -130,31 +161,103 @@ def test_crash_loop_loses_neither_the_waiting_retries_nor_the_crashing_message(o
     failing = {b"bad %d" % number for number in range(30)}
     own.publish(*failing, b"crash")
 
-    for _ in range(21):
-        worker = start(own, backoff=600)
-        worker.until(
-            lambda worker=worker: worker.ended or worker.find("dead_lettered"), "its end", 30
-        )
-        if not worker.ended:
-            break
+    run_until_dead_letter(own, backoff=600)
 
     wait_until(lambda: own.delayed("10m") >= len(failing))
     assert set(bodies(own, f"{own.queue}.delay.10m")) == failing
     assert bodies(own, own.dead) == [b"crash"]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("limit", [1, 3])
+def test_crash_loop_loses_nothing_to_the_delivery_limit_of_a_policy(either, limit):
+    declare(either)
+    good = {f"slow 0.01 {number}" for number in range(13)}
+
+    with policy(either, delivery_limit=limit):
+        either.publish(b"good", b"crash", *map(str.encode, good))
+        workers = run_until_dead_letter(either)
+
+    dead = {body.decode() for body in bodies(either, either.dead)}
+    assert "crash" in dead
+    wait_until(lambda: good <= dead.union(*map(handled, workers)))
+    assert dead == {"crash"} or isinstance(either.broker, OldBroker)
+
+
 @pytest.mark.parametrize(
     "variables",
     [{}, {"inspect_queue": False, "hint_dead_letters": "policy"}],
-    ids=["without the chart", "left alone by the chart"],
+    ids=["without the configure permission", "left alone by the chart"],
 )
-def test_message_near_the_delivery_limit_becomes_a_dead_letter(own, variables):
+def test_message_survives_more_cuts_than_a_limit_that_the_worker_cannot_see(own, variables):
+    declare(own, x_delivery_limit=1)
+    own.broker.declare(own.dead)
+    own.publish(b"hang")
+
+    with user(own) as url, closing(FaultProxy(own.broker.amqp_port)) as proxy:
+        url = url.replace(str(own.broker.amqp_port), str(proxy.port))
+        worker = start(own, url=url, reconnect_wait=0.05, concurrency=4, **variables)
+        for calls in (1, 2, 3, 4):
+            worker.until(lambda n=calls: len(worker.find("started")) >= n, f"call {calls}", 20)
+            proxy.cut()
+
+    assert {line["attempt"] for line in worker.find("started")} == {1}
+
+
+@pytest.mark.parametrize("is_full", [False, True], ids=["with room", "full"])
+def test_good_message_runs_after_one_failed_delivery_with_a_limit_of_one(shop, is_full):
+    source = """
+    def app(message: Message):
+        say("seen", redelivered=message.redelivered, key=message.original_routing_key,
+            headers=list(message.headers))
+    """
+    own = shop.first
+    own.broker.delete(own.queue)
+    room = {"x_max_length_bytes": 1, "x_overflow": "reject-publish"} if is_full else {}
+    declare(own, x_delivery_limit=1, **room)
+    own.declare_delay_queues()
+    properties = BasicProperties(headers={"x-first-death-reason": "rejected"})
+    own.publish(b"good", properties=properties)
+    fail_deliveries(own, 1)
+
+    worker = shop.run(source, own.queue)
+
+    worker.until(lambda: worker.find("dead_lettered") or worker.find("seen"), "its end")
+    assert worker.stop() == 0
+    [seen] = worker.find("seen", redelivered=True, key=own.queue)
+    assert "x-first-death-reason" in seen["headers"]
+    assert (own.broker.depth(own.queue), own.dead_letters) == (0, 0)
+
+
+def test_redelivered_message_that_cannot_be_copied_still_runs(own):
+    declare(own)
+    own.publish(b"good", properties=BasicProperties(headers={"padding": "x" * 130_800}))
+    fail_deliveries(own, 1)
+
+    assert start(own).wait_for("finished")["handled"]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "is_warned"),
+    [({}, False), ({"x_delivery_limit": 0}, True), ({"x_single_active_consumer": True}, True)],
+)
+def test_worker_says_at_its_start_if_it_cannot_get_ahead_of_the_limit(own, arguments, is_warned):
+    declare(own, **arguments)
+    own.publish(b"good")
+
+    worker = start(own, single_active_consumer="x_single_active_consumer" in arguments)
+
+    worker.wait_for("started")
+    assert bool(worker.find("unprotected")) == is_warned
+
+
+def test_ordered_message_near_the_delivery_limit_becomes_a_dead_letter(own):
     declare(own)
     own.broker.declare(own.dead)
     own.publish(b"good")
     fail_deliveries(own, 15)
 
-    worker = start(own, **variables)
+    worker = start(own, single_active_consumer=True)
 
     worker.until(lambda: worker.find("dead_lettered") or handled(worker), "its end")
     [(properties, _)] = own.fetch(own.dead)
@@ -200,18 +303,14 @@ def test_cuts_lose_no_rejected_message(own):
         wait_until(lambda: dead.update(bodies(own, own.dead)) or dead == rejected)
 
 
-@pytest.mark.parametrize(
-    "variables",
-    [{"single_active_consumer": True}, {}],
-    ids=["ordered", "without delay queues"],
-)
-def test_cuts_lose_no_retry_that_waits_in_the_worker(own, variables):
-    declare(own, x_delivery_limit=4, x_single_active_consumer=bool(variables))
+def test_cuts_lose_no_ordered_retry(own):
+    declare(own, x_delivery_limit=4, x_single_active_consumer=True)
     own.broker.declare(own.dead)
     own.publish(b"bad")
 
     with closing(FaultProxy(own.broker.amqp_port)) as proxy:
-        worker = start(own, url=proxy.url, backoff=600, reconnect_wait=0.05, **variables)
+        variables = {"single_active_consumer": True, "backoff": 600, "reconnect_wait": 0.05}
+        worker = start(own, url=proxy.url, **variables)
         worker.wait_for("finished")
         for cuts in range(1, 4):
             proxy.cut()
@@ -219,6 +318,25 @@ def test_cuts_lose_no_retry_that_waits_in_the_worker(own, variables):
 
         worker.until(lambda: worker.find("dead_lettered"), "a dead letter", 10)
     assert bodies(own, own.dead) == [b"bad"]
+
+
+def test_cuts_lose_no_retry_that_waits_in_the_worker_for_lack_of_delay_queues(own):
+    declare(own, x_delivery_limit=4)
+    own.broker.declare(own.dead)
+    own.publish(b"bad")
+
+    with closing(FaultProxy(own.broker.amqp_port)) as proxy:
+        worker = start(own, url=proxy.url, backoff=600, reconnect_wait=0.05)
+        worker.wait_for("no_delay_queues")
+        while not own.dead_letters:
+            before = len(worker.find("renewed"))
+            proxy.cut()
+            wait_until(lambda n=before: len(worker.find("renewed")) > n or own.dead_letters)
+            wait_until(lambda: own.broker.depth(own.queue) == 0)
+
+    assert len(worker.find("started")) == 1
+    properties, _ = own.fetch(own.dead)[0]
+    assert "delivery limit" in properties.headers["x-exception-message"]
 
 
 @pytest.mark.slow
@@ -246,27 +364,54 @@ def test_rejected_message_and_a_cut_do_not_freeze_an_ordered_queue(own):
     assert set(bodies(own, own.dead)) == {b"reject"}
 
 
+@pytest.mark.parametrize("dead_letters", ["worker", "broker"])
 @pytest.mark.parametrize(("body", "calls"), [(b"bad", 4), (b"reject", 2)])
-def test_retry_loop_of_a_pika_program_ends_in_the_dead_letter_queue(either, body, calls):
-    wait = f"{either.queue}.failed"
-    back = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": either.queue}
-    either.broker.declare(wait, x_message_ttl=200, **back)
-    declare(either, x_dead_letter_exchange="", x_dead_letter_routing_key=wait)
+def test_retry_loop_of_a_pika_program_ends_in_the_dead_letter_queue(
+    either, body, calls, dead_letters
+):
+    declare_with_loop(either)
     either.publish(body)
 
-    worker = start(either, retries=2)
+    worker = start(either, retries=2, dead_letters=dead_letters)
 
-    worker.until(lambda: len(worker.find("dead_lettered")) >= 2, "the second round")
+    worker.until(
+        lambda: len(worker.find("dead_lettered") + worker.find("given_up")) >= 2, "the second round"
+    )
     assert either.dead in companions(either)
     assert bodies(either, either.dead) == [body]
     assert len(worker.find("started")) == calls
 
 
+@pytest.mark.parametrize("obstacle", ["permission", "auto-delete"])
+def test_retry_loop_pauses_if_the_worker_may_not_declare_a_dead_letter_queue(own, obstacle):
+    declare_with_loop(own)
+    variables = {"dead_letters": "broker"}
+    if obstacle == "auto-delete":
+        variables = {"url": own.broker.url()}
+        route = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": f"{own.queue}.failed"}
+        own.broker.delete(own.queue)
+        with own.broker.channel() as channel:
+            channel.queue_declare(own.queue, durable=True, auto_delete=True, arguments=route)
+    own.publish(b"reject")
+
+    with user(own) as url:
+        worker = start(own, **{"url": url, **variables})
+        worker.until(lambda: worker.find("kept") or len(worker.find("started")) > 2, "its end")
+
+    assert (len(worker.find("started")), companions(own)) == (2, [])
+
+
+def test_retry_loop_ends_in_a_drop_if_dead_letters_are_off(own):
+    declare_with_loop(own)
+    own.publish(b"reject")
+    worker = start(own, dead_letters="off", idle_exit=3)
+
+    worker.until(lambda: worker.ended or len(worker.find("started")) > 2, "its end")
+    assert (len(worker.find("started")), own.broker.depth(own.queue), companions(own)) == (2, 0, [])
+
+
 def test_rejects_of_a_pika_program_count_as_attempts(either):
-    wait = f"{either.queue}.failed"
-    back = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": either.queue}
-    either.broker.declare(wait, x_message_ttl=10, **back)
-    declare(either, x_dead_letter_exchange="", x_dead_letter_routing_key=wait)
+    declare_with_loop(either, milliseconds=10)
     either.publish(b"good")
     with either.broker.channel() as channel:
         for tag in (1, 2):
@@ -276,16 +421,17 @@ def test_rejects_of_a_pika_program_count_as_attempts(either):
     assert start(either).wait_for("started")["attempt"] == 3
 
 
-def test_route_that_is_bound_to_the_queue_itself_ends_in_the_dead_letter_queue(own):
+@pytest.mark.parametrize("dead_letters", ["worker", "broker"])
+def test_route_that_is_bound_to_the_queue_itself_ends_in_the_dead_letter_queue(own, dead_letters):
     declare(own, x_dead_letter_exchange="amq.direct")
     with own.broker.channel() as channel:
         channel.queue_bind(own.queue, "amq.direct", own.queue)
     own.publish(b"reject")
 
-    worker = start(own)
+    worker = start(own, dead_letters=dead_letters)
 
-    worker.until(lambda: len(worker.find("dead_lettered")) >= 2, "the second round")
-    assert own.dead in companions(own)
+    worker.until(lambda: worker.find("declared") and own.dead in companions(own), "its end", 20)
+    wait_until(lambda: own.dead_letters)
     assert bodies(own, own.dead) == [b"reject"]
 
 
@@ -381,8 +527,8 @@ def test_definitions_can_be_imported_after_a_worker_has_started(
 
 
 def test_users_policy_applies_to_the_declared_queues_as_the_log_warns(own):
-    policy = {"pattern": f"^{own.queue}\\.", "definition": {"message-ttl": 100}}
-    assert own.broker.ask(f"/api/policies/%2F/{own.queue}", "PUT", policy)[0] == 201
+    wide = {"pattern": f"^{own.queue}\\.", "definition": {"message-ttl": 100}}
+    assert own.broker.ask(f"/api/policies/%2F/{own.queue}", "PUT", wide)[0] == 201
     declare(own)
     own.publish(b"reject")
 
@@ -441,6 +587,36 @@ def test_retried_message_takes_the_queues_route_with_its_first_key(own, key):
 
     assert (own.dead in companions(own)) == (key == "unbound")
     assert bodies(own, own.dead if key == "unbound" else failed) == [b"bad"]
+
+
+@pytest.mark.parametrize("backoff", [0, 0.05])
+def test_retried_message_that_is_left_to_the_broker_keeps_its_routing_key(either, backoff):
+    failed, key = f"{either.queue}.failed", f"{either.queue}.placed"
+    declare(either)
+    either.declare_delay_queues()
+    either.broker.declare(failed)
+
+    with policy(either, dead_letter_exchange="amq.direct"), either.broker.channel() as channel:
+        channel.queue_bind(either.queue, "amq.topic", key)
+        channel.queue_bind(failed, "amq.direct", key)
+        channel.basic_publish("amq.topic", key, b"bad")
+
+        worker = start(either, backoff=backoff, dead_letters="broker")
+        worker.wait_for("given_up")
+        wait_until(lambda: either.broker.depth(failed), within_s=20)
+
+    assert [line["attempt"] for line in worker.find("started")] == [1, 2, 3]
+
+
+def test_retry_uses_the_delay_queues_under_broker_if_the_dead_letter_queue_exists(harness):
+    harness.declare_delay_queues()
+    with harness.broker.channel() as channel:
+        channel.queue_bind(harness.queue, "amq.topic", f"{harness.queue}.placed")
+        channel.basic_publish("amq.topic", f"{harness.queue}.placed", b"bad")
+
+    start(harness, backoff=600, dead_letters="broker")
+
+    wait_until(lambda: harness.delayed("10m"))
 
 
 @pytest.mark.parametrize(
@@ -505,6 +681,18 @@ def test_dead_letter_that_reaches_no_queue_of_the_chart_waits_in_a_delay_queue(o
     wait_until(lambda: own.delayed("10m"))
     assert worker.metric("kept_total") == 1
     assert own.dead not in companions(own)
+
+
+def test_cuts_lose_no_message_that_has_neither_a_dead_letter_queue_nor_delay_queues(own):
+    declare(own, x_delivery_limit=1)
+    own.publish(b"reject")
+    hinted = {"inspect_queue": False, "hint_dead_letters": "policy"}
+
+    with closing(FaultProxy(own.broker.amqp_port)) as proxy:
+        worker = start(own, url=proxy.url, reconnect_wait=0.05, **hinted)
+        for rounds in (1, 2, 3):
+            worker.until(lambda n=rounds: len(worker.find("kept")) >= n, f"round {rounds}", 20)
+            proxy.cut()
 
 
 def test_retries_without_delay_queues_do_not_hold_up_the_queue(harness):

@@ -2,12 +2,13 @@
 
 import signal
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
 import pytest
 
 from tests.rabbitmq_workers.faults.flow import RATE, Flow
 from tests.support.broker import Broker
+from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
 
@@ -109,4 +110,49 @@ def test_message_that_fails_during_an_alarm_is_rejected_only_on_proof_of_a_route
     for each in (left_alone, ordered):
         assert {body for _, body in each.fetch(each.dead)} == rejected
     for each in (left_alone, ordered, managed):
+        each.end()
+
+
+@pytest.mark.needs("rabbitmq-4.3")
+def test_cuts_and_kills_within_an_alarm_lose_no_failed_message(broker: Broker) -> None:
+    own, ordered = WorkerHarness(broker), WorkerHarness(broker)
+    failing = {b"bad %d" % number for number in range(5)} | {b"reject"}
+    for each in (own, ordered):
+        broker.declare(each.queue, x_queue_type="quorum", x_delivery_limit=2)
+    own.publish(*failing, b"slow 3")
+    ordered.publish(b"reject")
+
+    with closing(FaultProxy(broker.amqp_port)) as proxy:
+        common = {"handler": "scripted:handle", "url": proxy.url, "reconnect_wait": 0.05}
+        with alarm(broker):
+            worker = own.start("run", concurrency=2, **common)
+            workers = [worker, ordered.start("run", single_active_consumer=True, **common)]
+            worker.wait_for("started", body="slow 3")
+            workers[1].wait_for("finished")
+
+            proxy.cut()  # One cut doesn't stop the worker, which may have to end the alarm.
+            worker.until(lambda: len(worker.find("started", body="slow 3")) == 2, "the good one")
+            workers[1].until(lambda: len(workers[1].find("finished")) == 2, "the redelivery")
+
+            for cuts in range(2, 6):
+                proxy.cut()
+                for each in workers:
+                    each.until(lambda w=each, n=cuts: len(w.find("connected")) > n, "a session")
+            for each in workers:
+                each.until(lambda each=each: each.find("paused"), "a pause", 30)
+                assert each.ask("/readyz")[0] == 503
+
+            for _ in range(2):
+                worker.signal(signal.SIGKILL)
+                worker = own.start("run", **common)
+                worker.until(lambda worker=worker: worker.find("paused"), "a pause", 30)
+                wait_until(lambda: broker.depth(own.queue) >= len(failing))
+
+        dead: set[bytes] = set()
+        wait_until(lambda: dead.update(body for _, body in own.fetch(own.dead)) or dead >= failing)
+        wait_until(lambda: ordered.dead_letters)
+        for each in (worker, workers[1]):
+            each.until(lambda each=each: each.ask("/readyz")[0] == 200, "readiness")
+
+    for each in (own, ordered):
         each.end()
