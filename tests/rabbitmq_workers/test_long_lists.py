@@ -3,6 +3,7 @@
 import asyncio
 import tracemalloc
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from typing import Any
 
@@ -14,6 +15,7 @@ from rabbitmq_workers.amqp.publisher import MAX_BUFFERED_BYTES
 from rabbitmq_workers.headers import REPUBLISHED
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -79,8 +81,14 @@ def test_list_arrives_in_order_although_its_connection_is_cut(
     bodies = [(b"%d" % number).ljust(size) for number in range(count)]
 
     with closing(FaultProxy(harness.broker.amqp_port)) as proxy, Publisher(proxy.url) as publisher:
-        proxy.to_broker.cut_after = 10 * MB
-        publisher.publish_many(bodies, harness.queue)
+        # Cut only once. A slow broker might confirm nothing of each connection's first 10 MB.
+        proxy.to_broker.hold_after = 10 * MB
+        with ThreadPoolExecutor(1) as pool:
+            publishing = pool.submit(publisher.publish_many, bodies, harness.queue)
+            wait_until(lambda: not proxy.to_broker.open.is_set())
+            proxy.cut()
+            proxy.to_broker.open.set()
+            publishing.result()
 
     arrived = harness.fetch(harness.queue)
     by_id = {properties.message_id: body for properties, body in arrived}
