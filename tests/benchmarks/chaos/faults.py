@@ -153,6 +153,10 @@ def _leaders_node(release: Release, random: Random) -> NodeLayout:
     node = random.choice([it for it in release.cluster.layout.nodes() if not it.control_plane])
     (broker,) = (pod for pod in _pods(release, "broker") if pod["spec"]["nodeName"] == node.name)
     _make_leader(release, broker)
+
+    for component in ("producer", "consumer"):
+        if {pod["spec"]["nodeName"] for pod in _pods(release, component)} == {node.name}:
+            print(f"{'':10}Every {component} is on that node, so the stall lasts the whole outage.")
     return node
 
 
