@@ -150,3 +150,18 @@ def test_block_scalar_at_the_end_of_a_template_is_read_as_installed(end: str, te
 
     assert release.manifests[0].body == yamlio.load(str(release))
     assert json.dumps(text) in json.dumps(release.manifests[0].body)
+
+
+def test_later_of_a_key_and_a_merge_wins_in_a_template_and_in_a_case(chartproof: Run) -> None:
+    own, merge = "  tier: own\n", "  <<: {tier: merged}\n"
+    inline = "cases: {short: {values: {text: own, <<: {text: merged}}}}"
+    other = MAP.replace("name: a", "name: b") + "data:\n"
+    write(Path("chart"), {"templates/b.yaml": other + own + merge, "chartproof.yaml": inline})
+    chartproof("test", "--update")
+
+    assert "tier: merged" in Path("tests/chart/snapshots/default/b-configmap.yaml").read_text()
+    assert "text: merged" in Path("tests/chart/snapshots/short/a-configmap.yaml").read_text()
+
+    write(Path("chart"), {"templates/b.yaml": other + merge + own})
+
+    assert chartproof("test").code == 1

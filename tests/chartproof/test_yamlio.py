@@ -5,6 +5,7 @@ from math import inf
 import pytest
 
 from chartproof import yamlio
+from chartproof.chart.helm import helm_sdk
 from chartproof.yaml_limits import LimitError
 
 
@@ -14,7 +15,7 @@ from chartproof.yaml_limits import LimitError
         ("{a: yes, b: 0o17, c: 0x1F, d: 1_000, e: 1e3, f: ~}", [True, 15, 31, 1000, 1000.0, None]),
         ("{a: 2024-01-01, b: 12:30, c: =, d: 'yes'}", ["2024-01-01", "12:30", "=", "yes"]),
         ("{a: 463e788500, b: -1e309, c: 1e308, d: -.Inf}", ["463e788500", "-1e309", 1e308, -inf]),
-        ("{a: <<, b: [<<], <<: {c: merged}}", ["merged", "<<", ["<<"]]),
+        ("{a: <<, b: [<<], <<: {c: merged}}", ["<<", ["<<"], "merged"]),
     ],
 )
 def test_plain_scalars_are_parsed_as_kubernetes_parses_them(text: str, body: list[object]) -> None:
@@ -24,6 +25,21 @@ def test_plain_scalars_are_parsed_as_kubernetes_parses_them(text: str, body: lis
 @pytest.mark.parametrize("text", ["y", "N", "off", "0o17", "1e3", "2020-01-01", "=", "1:30", "~"])
 def test_ambiguous_strings_survive_a_round_trip(text: str) -> None:
     assert yamlio.load(yamlio.dump({"a": text})) == {"a": text}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "{a: own, <<: {a: merged}}",
+        "{<<: {a: merged}, a: own}",
+        "{<<: {a: first}, a: own, <<: {a: last}}",
+        "{a: own, <<: [{a: first}, {a: second, b: second}]}",
+        "{a: {b: own}, <<: {a: {c: merged}}}",
+        "{x: &x {a: own, <<: {a: inner}}, z: {a: outer, <<: *x}, w: {<<: *x, a: outer}}",
+    ],
+)
+def test_merge_key_is_read_as_helm_reads_it(text: str) -> None:
+    assert yamlio.load(text) == helm_sdk.parse_values(text)
 
 
 def test_redefined_anchor_is_accepted() -> None:

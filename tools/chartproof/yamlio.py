@@ -82,6 +82,18 @@ class _PythonLoader(yaml.BaseLoader, _Resolver):
 class _Constructor(SafeConstructor):
     """Turns nodes into values."""
 
+    def flatten_mapping(self, node: MappingNode) -> None:
+        """Expand each `<<` in its place. In Go, unlike in PyYAML, it overrides earlier keys."""
+        entries = []
+        for key, value in node.value:
+            if key.tag == _MERGE:
+                merged = MappingNode(node.tag, [(key, value)], node.start_mark)
+                super().flatten_mapping(merged)
+                entries += merged.value
+            else:
+                entries.append((key, value))
+        node.value = entries
+
     def construct_plain(self, node: Any) -> Any:
         """Build a boolean or a number. Raises a YAMLError for one such as `!!bool maybe`."""
         value = read_plain(self.construct_scalar(node))
