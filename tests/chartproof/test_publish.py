@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from chartproof import yamlio
+from chartproof.chart.helm import helm_sdk
 from chartproof.errors import ChartproofError, InputError
 from chartproof.publish.archives import read_archives, sha256
 from chartproof.publish.folder import publish
@@ -369,3 +370,41 @@ def test_invalid_target_or_option_is_reported(
 def test_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof: Run) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", "/proc/site", "--apply")
     assert (done.code, done.err.strip()) == (1, "/proc/site: No such file or directory")
+
+
+@pytest.mark.parametrize("missing", [None, "index.yaml"], ids=["listed", "unlisted"])
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [("3.0.0", "v3.0.0"), ("3.0.0", "3.0"), ("v3", "3.0.0"), ("v3.0.0-rc.1", "3.0.0-rc.1")],
+)
+def test_another_spelling_of_a_published_version_is_refused(
+    site: Path, tmp_path: Path, chartproof: Run, first: str, second: str, missing: str | None
+) -> None:
+    publish_to(site, packed(tmp_path, version=first))
+    if missing:
+        (site / missing).unlink()
+    before = content(site)
+
+    done = chartproof("publish", packed(tmp_path, version=second, key="b"), "--to", site, "--apply")
+
+    assert done.code == 1
+    assert f"shop {second} is already published as {first}," in done.err
+    assert content(site) == before
+
+
+def test_two_spellings_of_a_version_in_one_command_are_refused(tmp_path: Path) -> None:
+    archives = [packed(tmp_path, version=version) for version in ("3.0.0", "v3.0.0")]
+
+    with pytest.raises(InputError, match=r"shop v3\.0\.0 was already given as .*shop-3\.0\.0"):
+        read_archives(archives)
+
+
+def test_index_that_has_two_spellings_already_still_works(
+    site: Path, tmp_path: Path, chartproof: Run
+) -> None:
+    archives = [packed(site, version=version) for version in ("3.0.0", "v3.0.0")]
+    (site / "index.yaml").write_text(yamlio.dump(helm_sdk.index(site, None)))
+
+    for archive in (*archives, packed(tmp_path, version="v3.0.1")):
+        assert chartproof("publish", archive, "--to", site, "--apply").code == 0
+    assert sorted(versions(site)) == ["3.0.0", "v3.0.0", "v3.0.1"]

@@ -23,3 +23,15 @@ class Version(semver.Version):
     def numbers(self) -> tuple[int, int, int]:
         """Major, minor and patch."""
         return self.major, self.minor, self.patch
+
+    @property
+    def spellings(self) -> list[str]:
+        """The usual ways to write it: `3.0.0`, `v3.0.0`, `3.0` and so on."""
+        suffix = str(self).removeprefix(str(self.finalize_version()))
+        kept = [self.numbers[:count] for count in (3, 2, 1) if not any(self.numbers[count:])]
+        return [f"{v}{'.'.join(map(str, numbers))}{suffix}" for numbers in kept for v in ("", "v")]
+
+
+def normalize(version: str) -> str:
+    """Return the standard spelling of a version, such as `3.0.0` for `v3.0`, if it is valid."""
+    return str(Version.read(version) or version)

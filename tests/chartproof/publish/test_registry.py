@@ -222,3 +222,25 @@ def test_interrupted_push_fails_and_a_rerun_completes(host: str, tmp_path: Path,
 
     reference = publish(host, archive, "--apply").stdout.splitlines()[-1]
     assert Helm(HELM4, tmp_path)("show", "values", reference, "--plain-http").endswith("key: a\n\n")
+
+
+@pytest.mark.parametrize(("first", "second"), [("3.0.0", "v3.0.0"), ("v3.0+1", "3.0.0+1")])
+def test_another_spelling_of_a_published_version_is_refused(
+    host: str, storage: Path, tmp_path: Path, first: str, second: str
+) -> None:
+    assert publish(host, packed(tmp_path, version=first), "--apply").returncode == 0
+    before = stored(storage)
+
+    refused = publish(host, packed(tmp_path, version=second, key="b"), "--apply")
+
+    assert refused.returncode == 1
+    assert f"shop {second} is already published as {first}," in refused.stderr
+    assert stored(storage) == before
+
+
+def test_image_whose_tag_is_another_spelling_is_no_obstacle(host: str, tmp_path: Path) -> None:
+    Repository(host, "charts/shop").put_image("v1.0.0")
+
+    done = publish(host, packed(tmp_path), "--apply")
+
+    assert done.returncode == 0, done.stderr

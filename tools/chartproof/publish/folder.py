@@ -90,6 +90,7 @@ def _look_up(archive: Archive, folder: Path, index: Index, url: str | None) -> O
     """Say whether the folder lacks an archive. Raises ChartproofError if it has other content."""
     entry = _find_entry(index, archive)
     if entry is None:
+        archive.check_spelling(folder, _published_versions(archive.name, folder, index))
         # Don't overwrite a file that the index doesn't list: somebody may have downloaded it.
         existing = _read_if_present(folder / archive.file)
         if existing is not None and existing != archive.content:
@@ -126,6 +127,12 @@ def _look_up(archive: Archive, folder: Path, index: Index, url: str | None) -> O
 
     archive.check_signature(folder, provenance)
     return Outcome(archive, is_new=False)
+
+
+def _published_versions(name: str, folder: Path, index: Index) -> Iterator[str]:
+    """Yield a chart's versions in the index, and those in the names of its archives."""
+    yield from (str(entry["version"]) for entry in index["entries"].get(name, []))
+    yield from (file.stem.removeprefix(f"{name}-") for file in folder.glob(f"{name}-*.tgz"))
 
 
 def _read_if_present(file: Path) -> bytes | None:

@@ -1,7 +1,7 @@
 """Publishes to an OCI registry. Looks each version up first, as Helm's push would overwrite it."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -12,8 +12,10 @@ from chartproof.chart.helm.download import ARCHIVE_MIB, download
 from chartproof.errors import ChartproofError, InputError
 from chartproof.helm_settings import registry_config
 from chartproof.publish.archives import Archive, Outcome, sha256
+from chartproof.semver import Version
 
 _ADDRESS = re.compile(r"oci://(?P<host>[^/@\s]+)/[a-z0-9][a-z0-9._/-]*")
+_NO_SUCH_LAYER = re.compile("manifest does not contain|could not load config with mediatype")
 
 
 def publish(
@@ -42,6 +44,10 @@ def publish(
         ) from error
 
 
+def _tagged(chart: str, version: str) -> str:
+    return f"{chart}:{version.replace('+', '_')}"  # a tag can't contain +
+
+
 @dataclass(frozen=True)
 class _Registry:
     address: str
@@ -50,17 +56,17 @@ class _Registry:
     def look_up(self, archive: Archive) -> Outcome:
         """Say whether an archive is new. Raises ChartproofError if its tag has other content."""
         chart = f"{self.address}/{archive.name}"
-        tagged = f"{chart}:{archive.version.replace('+', '_')}"  # a tag can't contain +
-        digest = helm_sdk.resolve(tagged, registry_config(), plain_http=self.plain_http)
+        digest = self._resolve(chart, archive.version)
         if digest is None:
+            archive.check_spelling(chart, self._similar_versions(chart, archive.version))
             return Outcome(archive, is_new=True)
 
-        reference = f"{chart}@{digest}"
+        tagged, reference = _tagged(chart, archive.version), f"{chart}@{digest}"
         published = self._pull(reference)
         if not archive.has_same_files(published):
             raise archive.conflict_error(tagged, sha256(published))
         if archive.provenance is not None:
-            archive.check_signature(tagged, self._pull_provenance(reference))
+            archive.check_signature(tagged, self._pull_if_present(f"{reference}.prov"))
         return Outcome(archive, is_new=False, reference=reference)
 
     def push(self, archive: Archive) -> Outcome:
@@ -76,12 +82,28 @@ class _Registry:
             raise ChartproofError(f"{self.address}: {archive} is missing after its push; try again")
         return Outcome(archive, is_new=True, reference=reference)
 
-    def _pull_provenance(self, reference: str) -> bytes | None:
-        """Return a chart's provenance file, or None. Helm addresses it by the suffix .prov."""
+    def _resolve(self, chart: str, version: str) -> str | None:
+        tagged = _tagged(chart, version)
+        return helm_sdk.resolve(tagged, registry_config(), plain_http=self.plain_http)
+
+    def _similar_versions(self, chart: str, version: str) -> Iterator[str]:
+        """Yield the versions of the charts whose tag is a spelling of `version`.
+
+        Helm's list of tags leaves out `v3.0.0` and `3.0`, so ask for each. Such a tag may also name
+        an image, or follow the latest release.
+        """
+        parsed = Version.read(version)
+        for spelling in parsed.spellings if parsed else ():
+            digest = self._resolve(chart, spelling)
+            if digest and (published := self._pull_if_present(f"{chart}@{digest}")):
+                yield str(helm_sdk.metadata(published)["version"])
+
+    def _pull_if_present(self, reference: str) -> bytes | None:
+        """Return a chart, or with the suffix .prov its signature. Return None if there is none."""
         try:
-            return self._pull(f"{reference}.prov")
+            return self._pull(reference)
         except helm_sdk.SdkError as error:
-            if "manifest does not contain" in str(error):
+            if _NO_SUCH_LAYER.search(str(error)):
                 return None
             raise
 
