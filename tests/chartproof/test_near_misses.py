@@ -125,3 +125,60 @@ def test_two_files_for_one_case_are_refused(chartproof: Run) -> None:
     write(CHART, {"ci/ha-values.yml": "", "ci/ha-values.yaml": ""})
 
     assert "ha-values.yml: another case has the name ha" in chartproof("test").err
+
+
+@pytest.mark.parametrize(
+    ("name", "settings"),
+    [
+        ("values-prod.YAML", ""),
+        ("Values-prod.yaml", ""),
+        ("values-prod.yaml.txt", ""),
+        ("values-prod.ymal", ""),
+        ("ci/prod-values.yaml.txt", ""),
+        ("ci/prod-values.yaml.yaml", ""),
+        ("CI/prod-values.yaml", ""),
+        ("envs/prod.yml", "environments: {files: envs/*.yaml}"),
+        ("../../envs/prod/Shop.yaml", "environments: {files: '../../envs/*/{chart}.yaml'}"),
+    ],
+)
+def test_misnamed_values_file_is_refused_by_name(chartproof: Run, name: str, settings: str) -> None:
+    write(CHART, {name: "a: large", "chartproof.yaml": settings})
+
+    for command in ("test", "lint", "diff git:HEAD"):
+        code, _, err = chartproof(*command.split(), CHART)
+
+        assert code == 2
+        assert f"{CHART / name}: isn't tested, because its name doesn't match " in err
+
+
+@pytest.mark.parametrize(
+    ("name", "others"),
+    [
+        ("values-prod.yaml.example", {}),
+        ("values-prod.yaml.bak", {}),
+        ("values-prod.yaml.gotmpl", {}),
+        ("ci/prod-values.yaml.bak", {}),
+        ("ci/.prod-values.yaml.txt", {}),
+        ("values-prod.YAML", {".gitignore": "*.YAML"}),
+        ("values-prod.YAML", {"values-prod.YAML": "sops: {mac: 'x', mac: ENC[AES256_GCM,a]}"}),
+        ("values-prod.YAML", {"chartproof.yaml": "environments: {exclude: [values-prod.YAML]}"}),
+        ("values-prod.YAML", {"chartproof.yaml": "environments: {files: []}"}),
+        ("values-all.YAML", {"chartproof.yaml": "environments: {values: values-all.YAML}"}),
+        ("values-prod.YAML", {"chartproof.yaml": "cases: {a: {values: values-prod.YAML}}"}),
+    ],
+)
+def test_values_file_that_is_used_or_not_meant_for_a_test_is_left_alone(
+    chartproof: Run, name: str, others: dict[str, str]
+) -> None:
+    write(CHART, {name: "a: large", **others})
+
+    assert chartproof("test", CHART, "--update").code == 0
+
+
+def test_diff_accepts_the_commit_that_renames_a_values_file(chartproof: Run) -> None:
+    write(CHART, {"values-prod.YAML": "a: large"})
+    commit(Path())
+
+    (CHART / "values-prod.YAML").rename(CHART / "values-prod.yaml")
+
+    assert chartproof("diff", "git:HEAD", CHART).code == 0

@@ -28,7 +28,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     commit(tmp_path)
 
 
-@pytest.mark.parametrize("file", ["extra.yaml", "big.yml", "tls/on-values.yaml"])
+@pytest.mark.parametrize("file", ["extra.yaml", "big.yml", "big.YAML", "tls/on-values.yaml"])
 def test_unused_file_is_named_once_and_the_test_passes(chartproof: Run, file: str) -> None:
     write(CHART, {f"ci/{file}": "color: green"})
     chartproof("test", "chart", "--update")

@@ -8,12 +8,14 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.config.cases import Case
+from chartproof.chart.config.near_misses import find_similar
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import apply
 from chartproof.encryption import find_encrypted
 from chartproof.workspace import Workspace
 
 _DEFAULT_PATTERNS = ("values-*.yaml", "values-*.yml")
+_CI_PATTERN = "ci/*-values.yaml"
 _SETTINGS = ("values", "set", "release", "namespace", "kubeVersion", "apiVersions", "objects")
 KEYS = ("files", "exclude", "deployValuesAlone", *_SETTINGS)
 """The keys of the `environments` section."""
@@ -73,6 +75,23 @@ class Environments:
         nodes = self.section["files"].each()
         return [node for node in nodes if not any(self.folder.glob(_pattern(node, workspace)))]
 
+    def misnamed(self, used: Collection[Path]) -> Iterator[tuple[Path, str]]:
+        """Yield each file whose name almost makes it a case, with the pattern that it misses.
+
+        Leave out the `used` files, and those that would be skipped under the right name too.
+        """
+        workspace = Workspace(self.folder)
+        known = {file.resolve() for file in (*used, *self._names_by_file())}
+
+        for pattern in (*self._patterns(workspace), _CI_PATTERN):
+            for file in find_similar(self.folder, pattern):
+                name = file.relative_to(self.folder).as_posix()
+                is_hidden = any(part != ".." and part[0] == "." for part in name.split("/"))
+                if file.resolve() in known or is_hidden or self.is_excluded(name):
+                    continue
+                if _is_readable(workspace, file) and not find_encrypted([file]):
+                    yield file, pattern
+
     def matches_any(self, files: Collection[Path]) -> bool:
         """Return whether a pattern matches one of `files`: resolved paths that need not exist."""
         workspace = Workspace(self.folder)
@@ -98,7 +117,7 @@ class Environments:
         for pattern in self._patterns(workspace):
             for file in sorted(self.folder.glob(pattern)):
                 name = self._case_name(file.relative_to(self.folder).as_posix(), pattern)
-                if name and not _is_ignored(workspace, file) and workspace.resolve(file).is_file():
+                if name and _is_readable(workspace, file):
                     names[file] = name
         return names
 
@@ -146,7 +165,9 @@ def _name(file: str, pattern: str) -> str | None:
     return "-".join(match.groups()) if match else None
 
 
-def _is_ignored(workspace: Workspace, file: Path) -> bool:
-    """Return whether git ignores a file, or the target of a link."""
+def _is_readable(workspace: Workspace, file: Path) -> bool:
+    """Return whether this is a file, and git ignores neither it nor the target of a link."""
     link = file.parent.resolve() / file.name
-    return workspace.is_ignored(link) or workspace.is_ignored(Path(os.path.realpath(file)))
+    if workspace.is_ignored(link) or workspace.is_ignored(Path(os.path.realpath(file))):
+        return False
+    return workspace.resolve(file).is_file()

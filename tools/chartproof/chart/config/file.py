@@ -158,6 +158,7 @@ def load_cases(folder: Path) -> list[Case]:
     """Return the cases of the chart in `folder`, sorted by name. Raises InputError."""
     cases = [*cases_by_name(folder).values()]
     check_files(folder, cases)
+    check_names(folder, cases)
     return cases
 
 
@@ -165,6 +166,7 @@ def all_cases(folder: Path) -> list[Case]:
     """Return the cases that every command checks, the defaults first. Raises InputError."""
     cases = defined_cases(folder)
     check_files(folder, cases)
+    check_names(folder, cases)
     return cases
 
 
@@ -198,6 +200,19 @@ def check_files(folder: Path, cases: Collection[Case]) -> None:
         raise InputError(
             f"{file}: is stored encrypted, but snapshots and reports would show its values."
             " Use it in no case, and give the case a file with made-up secrets instead"
+        )
+
+
+def check_names(folder: Path, cases: Collection[Case]) -> None:
+    """Raise InputError for a values file that only its spelling keeps from being one of `cases`."""
+    environments = environments_of(folder)
+    users = (*cases, environments.shared_case(Case(DEFAULTS)))
+    used = [file for case in users for file in (*case.files, *case.object_files)]
+
+    for file, pattern in environments.misnamed(used):
+        raise InputError(
+            f"{file}: isn't tested, because its name doesn't match {pattern}. Rename the file."
+            " If it is for another tool, list it under environments.exclude in chartproof.yaml"
         )
 
 

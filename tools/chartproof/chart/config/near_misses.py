@@ -4,6 +4,7 @@ import os
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.errors import InputError
@@ -19,6 +20,15 @@ def find_near_misses(file: Path) -> Iterator[Path]:
         for other in sorted(file.parent.iterdir()):
             if other.name != file.name and _resembles(other.name, file.stem) and other.is_file():
                 yield other
+
+
+def find_similar(folder: Path, pattern: str) -> Iterator[Path]:
+    """Yield the files that match a pattern if neither case nor the suffix's spelling counts."""
+    if match := _YAML_NAME.fullmatch(pattern):
+        for file in sorted(folder.glob(f"{match['stem']}.y*", case_sensitive=False)):
+            found = _YAML_NAME.fullmatch(file.name.lower())
+            if found and fnmatchcase(found["stem"], Path(match["stem"]).name.lower()):
+                yield file
 
 
 def refusal(near_miss: Path, name: str) -> InputError:

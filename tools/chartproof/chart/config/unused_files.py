@@ -43,7 +43,7 @@ def _search(paths: Iterable[Path], pattern: str, workspace: Workspace) -> Iterat
     for path in sorted(paths):
         if path.name.startswith(".") or path.is_symlink() or workspace.is_ignored(path.resolve()):
             continue
-        if path.is_file() and path.match(pattern):
+        if path.is_file() and path.match(pattern, case_sensitive=False):
             yield path
         elif path.is_dir() and path.name != "snapshots" and not is_chart(path):
             yield from _search(path.iterdir(), pattern, workspace)
