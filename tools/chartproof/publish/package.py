@@ -19,6 +19,7 @@ from chartproof.encryption import find_decrypted
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
+from chartproof.publish.passwords import check_no_passwords
 from chartproof.shell import trusted_path
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
@@ -57,7 +58,8 @@ def package(
     """Package a chart folder into `destination`. The same files give the same bytes.
 
     With `key`, also write its signature to ARCHIVE.prov.
-    Raises InputError for an invalid chart or key, uncommitted changes or missing subcharts.
+    Raises InputError for an invalid chart or key, uncommitted changes, missing subcharts or a
+    file with passwords.
     """
     if chart.is_file():
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
@@ -71,6 +73,7 @@ def package(
 
     _check_dependencies(loaded)
     _check_no_decrypted_files(loaded)
+    check_no_passwords(loaded)
     if not allow_dirty:
         _check_committed(chart)
 
