@@ -132,6 +132,25 @@ def test_utf16_file_is_refused_with_the_cure() -> None:
         load_values([Path("prod.yaml")])
 
 
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be"])
+@pytest.mark.parametrize("name", ["default/a-configmap.yaml", "same/same-as-default.txt"])
+def test_utf16_snapshot_is_named_and_an_update_repairs_it(
+    chartproof: Run, name: str, encoding: str
+) -> None:
+    write(Path("chart"), {"ci/same-values.yaml": ""})
+    chartproof("test", "--update")
+    file = Path("tests/chart/snapshots", name)
+    file.write_text(file.read_text(), encoding)
+
+    code, out, _ = chartproof("test")
+
+    assert code == 1
+    assert f"\n{file}: not UTF-8 text. Save it as UTF-8\n" in out
+    assert "x00" not in out
+    assert "deleted" not in chartproof("test", "--update").out
+    assert chartproof("test").code == 0
+
+
 @pytest.mark.needs("helm4")
 @each_way
 @pytest.mark.parametrize("style", ["|", "|-", "|+", ">"])

@@ -274,6 +274,8 @@ def read_text(file: Path, max_mib: int = files.MAX_MIB) -> str:
 
 def decode(content: bytes, file: Path) -> str:
     """Decode UTF-8, without a byte order mark and with LF line endings. Raises InputError."""
+    if b"\0" in content[:2]:  # UTF-16 without a byte order mark
+        raise InputError(f"{file}: {NOT_UTF8}")
     try:
         return TextIOWrapper(BytesIO(content), "utf-8-sig").read()
     except UnicodeDecodeError as error:

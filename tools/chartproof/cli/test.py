@@ -17,6 +17,9 @@ lazy from chartproof.testing.snapshots.report import color_of, failures, summary
 lazy from chartproof.testing.snapshots.run import run
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
+Migrate = Annotated[
+    bool, typer.Option("--migrate", help="Convert snapshots of 0.5.0, and accept no other change.")
+]
 Snapshots = Annotated[
     str | None,
     typer.Option(
@@ -33,6 +36,7 @@ def test(
     charts: Charts = None,
     cases: CaseNames = None,
     update: Update = False,
+    migrate: Migrate = False,
     snapshots: Snapshots = None,
     changed_since: ChangedSince = None,
     jobs: Jobs = 1,
@@ -52,7 +56,7 @@ def test(
 
     results = []
     outdated = []
-    work = partial(run, cases=cases or (), update=update, snapshots=snapshots)
+    work = partial(run, cases=cases or (), update=update, migrate=migrate, snapshots=snapshots)
     for chart, chart_results in selection.run(work):
         results += chart_results
         for failed, lines in failures(chart_results):

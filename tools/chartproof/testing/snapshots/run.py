@@ -1,6 +1,7 @@
 """Running a chart's snapshot tests without pytest, so that no file of the chart is executed."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from chartproof.chart.chart import check_chart_path
@@ -12,7 +13,12 @@ from chartproof.testing.snapshots.suite import DEFAULT, Suite
 
 
 def run(
-    folder: Path, cases: Sequence[str] = (), *, update: bool = False, snapshots: str | None = None
+    folder: Path,
+    cases: Sequence[str] = (),
+    *,
+    update: bool = False,
+    migrate: bool = False,
+    snapshots: str | None = None,
 ) -> list[Result]:
     """Check the given cases, or all of them and the snapshots of deleted ones.
 
@@ -35,4 +41,7 @@ def run(
 
     # Check the default case first, because the other cases share its snapshots.
     names.sort(key=lambda name: name != DEFAULT)
+    if migrate and not update:
+        written = {name: suite.migrate(name) for name in names}
+        return [replace(suite.check(name, update=False), written=written[name]) for name in names]
     return [suite.check(name, update=update) for name in names]

@@ -19,7 +19,7 @@ from chartproof.chart.rendering.pinning import FIXED, Draw
 from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
-from chartproof.testing.snapshots import files
+from chartproof.testing.snapshots import files, migration
 from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
@@ -28,7 +28,7 @@ from chartproof.testing.snapshots.location import read_pins
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.real_secrets import may_render_real_secrets
 from chartproof.testing.snapshots.report import Change, Result
-from chartproof.testing.snapshots.texts import render_case
+from chartproof.testing.snapshots.texts import Reread, render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
@@ -101,6 +101,13 @@ class Suite:
         """Compare a case with its snapshots, or update them. `name` may be a deleted case."""
         return replace(self._check(name, update=update), unused_files=self._unused_files)
 
+    def migrate(self, name: str) -> int:
+        """Rewrite the snapshots that are right but for a fault of 0.5.0. Return their number."""
+        with suppress(ChartproofError):  # `check` reports the error.
+            outdated = self._misread(name, self._read_approved(name))
+            return files.store(self.snapshots / name, outdated)
+        return 0
+
     def _check(self, name: str, *, update: bool) -> Result:
         try:
             return self._compare(name, update=update)
@@ -136,9 +143,12 @@ class Suite:
         if not (new or unused):
             return result
 
+        self._check_encoding(name, new)
         changes = [Change("no longer rendered", (file,), file) for file in unused]
         if new:
             changes += explain(self._chart, self._masked_cases[name], approved, new, self._start)
+        for file in self._misread(name, approved):
+            changes.append(Change("may be from chartproof 0.5.0", (), file, (), migration.ADVICE))
 
         for other, advice in self._render_other_checkouts(name) if new.keys() & approved else ():
             remaining = _differing(other, approved)
@@ -152,6 +162,23 @@ class Suite:
 
         failure = f"{pluralize(len(new) + len(unused), 'file')} to update in {folder}"
         return replace(result, failure=failure, changes=changes)
+
+    def _check_encoding(self, name: str, differing: Collection[str]) -> None:
+        """Raise InputError if a snapshot differs because it wasn't saved as UTF-8."""
+        for file in (SHARED, *differing):
+            own, shared = self.snapshots / name / file, self.snapshots / DEFAULT / file
+            if stored := next(filter(Path.is_file, (own, shared)), None):
+                yamlio.read_text(stored)
+
+    def _misread(self, name: str, approved: Mapping[str, bytes]) -> dict[str, bytes]:
+        """Return the right content of the snapshots that differ, but that 0.5.0 would accept."""
+        new = _differing(self._render(name), approved)
+        if not new.keys() & approved:
+            return {}
+
+        earlier = self._render_with(self._chart, name, migration.without_helms_newline)
+        accepted = earlier.keys() - _differing(earlier, approved).keys()
+        return {file: it.text.encode() for file, it in new.items() if file in accepted}
 
     def _unmatched_masks(self) -> Iterator[str]:
         """Describe each path of the chart's own masks that matches in no case."""
@@ -220,10 +247,10 @@ class Suite:
             self._renders[name] = self._render_with(self._chart, name)
         return self._renders.get(name, {})
 
-    def _render_with(self, chart: Chart, name: str) -> Texts:
+    def _render_with(self, chart: Chart, name: str, reread: Reread | None = None) -> Texts:
         app_version = chart.metadata.get("appVersion", "") if self._pins.version else ""
-        draw = self._fixed_draw(name)
-        return render_case(chart, self._masked_cases[name], app_version, draw, self._downloads)
+        case, draw = self._masked_cases[name], self._fixed_draw(name)
+        return render_case(chart, case, app_version, draw, self._downloads, reread)
 
     @cached_property
     def _other_checkouts(self) -> list[tuple[Chart, str]]:
@@ -243,7 +270,8 @@ class Suite:
     def _read_approved(self, name: str) -> dict[str, bytes]:
         """Read a case's own snapshots, and those that it takes from the default case."""
         own = files.read(self.snapshots / name)
-        shared = own.pop(SHARED, b"").decode(errors="replace").split()
+        listed = own.pop(SHARED, b"").decode(errors="replace").split()
+        shared = [*filter(files.is_snapshot, listed)]
         default = files.read(self.snapshots / DEFAULT) if shared else {}
         return {file: default.get(file, b"") for file in shared} | own
 

@@ -1,7 +1,7 @@
 """Rendering a case into snapshot files."""
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
 from hashlib import sha256
 from typing import Any, NamedTuple
@@ -24,6 +24,9 @@ from chartproof.testing.snapshots.writer import to_yaml
 
 _MAX_SCHEMA_LINES = 200
 
+Reread = Callable[[Manifest], Manifest]
+"""Replaces a rendered document before it is serialized."""
+
 
 def render_case(
     chart: Chart,
@@ -31,6 +34,7 @@ def render_case(
     app_version: str = "",
     draw: Draw | None = None,
     downloads: Downloads | None = None,
+    reread: Reread | None = None,
 ) -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
@@ -39,7 +43,7 @@ def render_case(
     """
     if case.expected_failure is None:
         return render_snapshots(
-            chart, case.values, case.options, case.masks, app_version, draw, downloads
+            chart, case.values, case.options, case.masks, app_version, draw, downloads, reread
         )
 
     failure = None
@@ -61,6 +65,7 @@ def render_snapshots(
     app_version: str = "",
     draw: Draw | None = None,
     downloads: Downloads | None = None,
+    reread: Reread | None = None,
 ) -> Texts:
     """Render a chart and return its snapshots by file name.
 
@@ -76,9 +81,8 @@ def render_snapshots(
         release = render(chart, values, options)
 
     def serialize(documents: Sequence[Manifest]) -> list[_Serialized]:
-        return [
-            entry for it in documents for entry in _serialize(it, masks, app_version, downloads)
-        ]
+        read = map(reread, documents) if reread else documents
+        return [entry for it in read for entry in _serialize(it, masks, app_version, downloads)]
 
     objects = serialize(release.documents)
 

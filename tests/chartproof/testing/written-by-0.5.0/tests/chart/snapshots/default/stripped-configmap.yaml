@@ -1,0 +1,11 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: stripped
+data:
+  first: |-
+    a
+    b
+  last: |-
+    c
+    d
