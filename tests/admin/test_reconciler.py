@@ -245,7 +245,11 @@ def test_queue_back_in_the_values_gets_its_limits_back(deployment: Deployment) -
     deployment.upgrade(values)
     deployment.upgrade({})
     assert deployment.upgrade(values) == []
-    assert deployment.policy("audit") == {"max-length": 3, "delivery-limit": 7}
+    assert deployment.policy("audit") == {
+        "max-length": 3,
+        "delivery-limit": 7,
+        "overflow": "reject-publish",
+    }
 
 
 def test_changed_queue_argument_is_reported_and_the_queue_kept(deployment: Deployment) -> None:

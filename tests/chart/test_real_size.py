@@ -158,21 +158,12 @@ def test_listed_permission_that_matches_only_some_names_keeps_the_others(
 
 def test_notes_for_30_queues_and_workers_list_ten_and_count_the_rest(render: Render) -> None:
     workers = {queue.replace(".", "-"): {"role": "consumer", "queues": [queue]} for queue in QUEUES}
-    route = {"dead-letter-exchange": "amq.fanout"}
-    policy = {"pattern": "ed$", "priority": 1, "definition": route | {"message-ttl": 1}}
-    defaults = {"type": "classic", "consumerTimeoutSeconds": 3600}
-    values = {"workers": workers, "queueDefaults": defaults, "policies": {"ttl": policy}}
-    values["broker"] = {"image": {"tag": "4.2.5"}}  # Its classic queues have a consumer timeout.
+    policy = {"pattern": "ed$", "definition": {"message-ttl": 1}}
+    policies = {f"ttl-{number}": policy for number in range(30)}
+    defaults = {"type": "classic"}
+    values = {"workers": workers, "queueDefaults": defaults, "policies": policies}
 
     notes = render(values | {"consumer": {"enabled": False}}).notes
 
-    assert [notes.count(text) for text in ("--follow", "is classic", "policies.ttl")] == [10] * 3
+    assert [notes.count(text) for text in ("--follow", "is classic", "has no effect")] == [10] * 3
     assert notes.count(" 20 more") == 3
-
-
-def test_policy_that_harms_every_queue_is_refused_for_ten_and_counts_the_rest(
-    render: Render,
-) -> None:
-    policy = {"pattern": ".*", "definition": {"expires": 60_000}}
-    found = refusals(render, company.values(policies={"tidy": policy}))
-    assert found[10:] == ["and 21 more about policies"]

@@ -199,9 +199,6 @@ Usage: dict "root" $ "name" NAME "queue" QUEUE
     {{- $config := print .root.Values.broker.extraConfig "\n" .root.Values.broker.advancedConfig -}}
     {{- $isSet := or .queue.consumerTimeoutSeconds (dig "arguments" "x-consumer-timeout" 0 .queue) -}}
     {{- $isSet = or $isSet (regexMatch `(?m)^[^#%\n]*\bconsumer_timeout\b` $config) -}}
-    {{- range include "rabbitmq-workers.policies.obeyed" . | fromJson -}}
-      {{- $isSet = or $isSet (and (gt (int .priority) 0) (hasKey .definition "consumer-timeout")) -}}
-    {{- end -}}
     {{- if not $isSet }}{{ $seconds }}{{ end -}}
   {{- end -}}
 {{- end -}}

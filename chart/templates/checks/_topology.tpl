@@ -43,6 +43,9 @@
     {{- else if include "rabbitmq-workers.queue.hasDeadLetterQueue" (get $.facts.queues $source | default dict) }}
       - policies.{{ $name }} conflicts with the chart's policy for the dead letters of
         {{ $source }}: choose another name
+    {{- else if get ($policy.definition | default dict) "ha-mode" }}
+      - policies.{{ $name }} has ha-mode, but RabbitMQ 4 has no mirroring. Remove the ha- keys, or
+        the policy. To replicate queues, list them in queues
     {{- else if not $policy.definition }}
       - policies.{{ $name }}.definition has only null values, but a policy needs a key: to remove
         the policy, set policies.{{ $name }} to null

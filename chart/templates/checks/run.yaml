@@ -48,8 +48,6 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
     {{- include "rabbitmq-workers.checks.otherBroker" . }}
 
     {{- include "rabbitmq-workers.checks.vhosts" . }}
-    {{- $policies := include "rabbitmq-workers.checks.policies" . | include "rabbitmq-workers.unwrap" }}
-    {{- include "rabbitmq-workers.firstLines" (dict "text" $policies "more" "- and %d more about policies") }}
     {{- include "rabbitmq-workers.checks.unusedExternalBroker" . }}
   {{- else }}
     {{- include "rabbitmq-workers.checks.externalBroker" . }}

@@ -60,6 +60,20 @@ def test_exchange_stays_if_the_clients_queue_dead_letters_to_it(deployment, by):
     assert deployment.bindings("orders.dead") == {("orders.dead", "")}
 
 
+@pytest.mark.parametrize(
+    "definition",
+    [{"message-ttl": 60_000}, {"dead-letter-exchange": "orders.dead", "max-age": "1D"}],
+    ids=["without-a-route", "ignored-by-the-queue"],
+)
+def test_entry_of_policies_that_gives_a_clients_queue_no_route_is_no_proof(deployment, definition):
+    declare_as_a_client(deployment)
+    entry = {"pattern": "^orders$", "priority": 1, "definition": definition}
+
+    deployment.attempt(CONSUMER | {"policies": {"mine": entry}})
+
+    assert not has_proof(deployment)
+
+
 @pytest.mark.parametrize("by", ["values", "hand"])
 def test_exchange_that_others_use_stays_and_the_values_must_choose(deployment, by):
     declare_as_a_client(deployment)

@@ -398,27 +398,6 @@ def test_borderline_valid_values_render(render_with: Render, sets: list[str]) ->
 
 
 @pytest.mark.parametrize(
-    ("mistake", "error", "correction"),
-    [
-        ("expires=60000", "matches test.delay.5s", "pattern=^tmp"),
-        ("expires=60000", "matches test.delay.5s", "applyTo=classic_queues"),
-        ("max-length=5", "drop its oldest messages", "definition.overflow=reject-publish"),
-        ("max-length-bytes=5", "drop its oldest messages", "definition.overflow=drop-head"),
-    ],
-)
-def test_policy_that_would_delete_messages_is_refused_until_corrected(
-    render_with: Render, mistake: str, error: str, correction: str
-) -> None:
-    pattern = ".*" if "expires" in mistake else "^test$"
-    route = "policies.p.definition.dead-letter-exchange=test.dead"
-    policy = f"policies.p.pattern={pattern},policies.p.priority=1,{route}"
-    policy += f",policies.p.definition.{mistake}"
-    with pytest.raises(ValuesError, match=error):
-        render_with(policy)
-    assert render_with(policy, f"policies.p.{correction}").manifests
-
-
-@pytest.mark.parametrize(
     ("values", "example"),
     [
         ({"broker": {"resources": {"limits": {"memory": "2GB"}}}}, "2Gi"),

@@ -88,10 +88,6 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             "consumer consumes from orders, and queues.orders.type is classic",
         ),
         (
-            [*OVERRIDING, "policies.all.pattern=^test$,queues.test.consumerTimeoutSeconds=3600"],
-            "for the queue test and has no consumer-timeout",
-        ),
-        (
             ["workerDefaults.image.registry=", "workerDefaults.image.tag=v1"],
             "workerDefaults.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
         ),
@@ -118,7 +114,6 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             [LONG_JOB, "queues.test.consumerTimeoutSeconds=2000"],
             "queues.test.consumerTimeoutSeconds is 2000",
         ),
-        ([LONG_JOB, *OVERRIDING, "policies.all.pattern=^test$"], "has no consumer-timeout"),
         (["consumer.autoscaling.maxReplicas=5"], "Set consumer.autoscaling.type to hpa or keda,"),
         (["producer.autoscaling.minReplicas=2"], "Set producer.autoscaling.type to hpa,"),
         ([TTL], "Move its settings to the queue's entry of queues or to queueDefaults,"),
@@ -203,6 +198,7 @@ def test_sidecar_that_leaves_the_autoscaler_working_gets_no_warning(
             *OVERRIDING,
             "policies.all.pattern=^test$,policies.all.definition.consumer-timeout=9000000",
         ],
+        [*OVERRIDING, "policies.all.pattern=^test$"],
         # The chart can neither see nor raise the limit of this broker.
         [EXTERNAL],
     ],
@@ -215,16 +211,13 @@ def test_long_job_that_may_fit_the_consumer_timeout_gets_no_warning(
 
 
 @pytest.mark.parametrize(("version", "count"), [("4.2.5", 1), ("4.3.0", 0)])
-@pytest.mark.parametrize(
-    "sets",
-    [["queues.test.consumerTimeoutSeconds=2000"], [*OVERRIDING, "policies.all.pattern=^test$"]],
-    ids=" ".join,
-)
 def test_classic_queue_gets_a_warning_about_the_consumer_timeout_only_before_rabbitmq_4_3(
-    render_with: Render, sets: list[str], version: str, count: int
+    render_with: Render, version: str, count: int
 ) -> None:
     classic = f"queues.test.type=classic,broker.image.tag={version}-management"
-    found = warnings(render_with(*SAFE, LONG_JOB, classic, *sets))
+    found = warnings(
+        render_with(*SAFE, LONG_JOB, classic, "queues.test.consumerTimeoutSeconds=2000")
+    )
     assert len([text for text in found if re.search("consumer-?timeout", text, re.I)]) == count
 
 

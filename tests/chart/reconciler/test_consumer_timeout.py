@@ -53,9 +53,6 @@ def test_long_timeout_raises_the_consumer_timeout_without_a_warning(
         "queues.test.adopt=false",
         "queues.test.arguments.x-consumer-timeout=9000000",
         "broker.extraConfig=consumer_timeout = 9000000",
-        "policies.p.pattern=^test$,policies.p.priority=1,"
-        "policies.p.definition.dead-letter-exchange=test.dead,"
-        "policies.p.definition.consumer-timeout=9000000",
     ],
 )
 def test_consumer_timeout_stays_unset_if_it_suffices_or_is_not_the_charts_to_set(

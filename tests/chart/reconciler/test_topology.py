@@ -351,7 +351,7 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         connection.process_data_events(0)
     assert [queue["name"] for queue in list_by_api(broker, "queues/added")] == ["more"]
     policies = {each["name"]: each["definition"] for each in list_by_api(broker, "policies")}
-    assert policies["chart:more|max-length=5"] == {"max-length": 5}
+    assert policies["chart:more|max-length=5"] == {"max-length": 5, "overflow": "reject-publish"}
     assert policies["chart:letters|delivery-limit=-1,max-length=4"]["max-length"] == 4
 
 

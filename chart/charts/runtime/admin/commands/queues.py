@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from time import monotonic, sleep
 
 from admin.brokers.replicas import DEFAULT_REPLICAS, quorum_path
-from admin.commands.routes import Name, Routes
+from admin.commands.routes import read_routes
 from admin.common.dead_letters import count_stuck, describe_route, effective_settings
 from admin.common.definitions import Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
@@ -16,6 +16,7 @@ from admin.common.settings import Release
 from admin.reconciler.unmanaged import delete_command
 from admin.topology.marks import PREFIX
 from admin.topology.objects import delay_queue_names, delay_target
+from admin.topology.routes import Name, Routes
 
 COLUMNS = (
     "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
@@ -79,7 +80,7 @@ def read_queues(api: Management, release: Release) -> list[Queue]:
     """Fetch every queue of the broker or of the release's virtual host, owned or not."""
     found = api.get(f"{list_path('queues', release)}?columns={COLUMNS}")
     rows = {(row["vhost"], row["name"]): row for row in found}
-    routes = Routes(api, release)
+    routes = read_routes(api, release)
 
     sources: dict[Name, set[str]] = defaultdict(set)
     for (vhost, source), bindings in routes.bindings.items():

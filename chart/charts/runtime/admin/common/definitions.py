@@ -23,6 +23,20 @@ EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 """The patterns of a permission that allows everything."""
 APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
 """A policy's `apply-to` for each type of queue."""
+_SELECTORS = {"selector-fields", "selector-field-max-bytes"}
+_FOR_STREAMS = {"max-age", "stream-max-segment-size-bytes", "initial-cluster-size"}
+_FOR_QUORUM = {"delivery-limit", "dead-letter-strategy", "target-group-size"}
+_FOR_QUORUM |= {"max-in-memory-length", "max-in-memory-bytes"}
+_FOR_CLASSIC = {"max-priority", "queue-mode", "queue-master-locator", "ha-mode", "ha-params"}
+_FOR_CLASSIC |= {"ha-sync-mode", "ha-promote-on-shutdown", "ha-promote-on-failure"}
+_NOT_FOR_STREAMS = {"expires", "message-ttl", "max-length", "overflow"}
+_NOT_FOR_STREAMS |= {"dead-letter-exchange", "dead-letter-routing-key"}
+UNSUPPORTED_KEYS = {
+    "classic": _SELECTORS | _FOR_STREAMS | _FOR_QUORUM,
+    "quorum": _SELECTORS | _FOR_STREAMS | _FOR_CLASSIC,
+    "stream": _SELECTORS | _FOR_QUORUM | _FOR_CLASSIC | _NOT_FOR_STREAMS,
+}
+"""A queue of each type ignores a whole policy that has one of these keys."""
 ACCESS_KINDS = ("user", "permission")
 IMPORT_ROLE = "broker.definitions"
 BROKER_OWNER = "chart"
@@ -93,26 +107,36 @@ def applies(policy: Body, queue: Key, type_: str) -> bool:
     return policy["vhost"] == queue.vhost and is_for_type and matches(policy["pattern"], queue.name)
 
 
+def is_usable(policy: Body, queue: Key, type_: str) -> bool:
+    """Return whether a policy may match a queue of this type, and has only keys for that type."""
+    unsupported = policy["definition"].keys() & UNSUPPORTED_KEYS.get(type_, set())
+    return applies(policy, queue, type_) and not unsupported
+
+
 def escape(name: str) -> str:
     """Escape a name for use in a pattern. `re.escape` would also escape dashes and spaces."""
     return re.sub(r"[\\.+*?()|\[\]{}^$]", r"\\\g<0>", name)
 
 
-@lru_cache(maxsize=10_000)
 def matches(pattern: str, name: str) -> bool:
-    """Return whether a policy's or permission's pattern matches a name.
+    """Return whether a policy's or permission's pattern may match a name."""
+    return try_match(pattern, name) is not False
 
-    A pattern that Python can't parse, or that takes too long, counts as matching. Call this only in
-    the main thread, because the timeout uses a signal.
+
+@lru_cache(maxsize=10_000)
+def try_match(pattern: str, name: str) -> bool | None:
+    """Match a name's bytes, as RabbitMQ does. None if Python can't parse it, or takes too long.
+
+    Call this only in the main thread, because the timeout uses a signal.
     """
     signal.signal(signal.SIGVTALRM, _raise_timeout)
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("error")  # Python only warns of [[:alpha:]], and misreads it.
             signal.setitimer(signal.ITIMER_VIRTUAL, MATCH_SECONDS)
-            return re.search(pattern or "^$", name) is not None
+            return re.search(pattern.encode() or b"^$", name.encode()) is not None
     except re.error, Warning, TimeoutError, OverflowError, RecursionError, ValueError:
-        return True
+        return None
     finally:
         signal.setitimer(signal.ITIMER_VIRTUAL, 0)
 

@@ -48,6 +48,9 @@ def _is_worth_reporting(key: Key, actual: Actual) -> bool:
         return False
 
     queue = _generated_for(key, body)
+    # A queue's policy without a route may have existed only because of an entry of `policies`.
+    if queue and key.kind == "policy" and "dead-letter-exchange" not in body["definition"]:
+        return False
     return queue is None or queue in actual.owned
 
 

@@ -167,7 +167,7 @@ class Pass:
         self._nodes = nodes
         self._first_node = min((node.name for node in nodes), key=ordinal, default="")
         self._conflicts: Mapping[Key, Finding] = {}
-        self._tried: set[tuple[str, Key]] = set()
+        self._tried: dict[tuple[str, Key], Body] = {}
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
         self._topology_delay: Finding | None = None
@@ -189,7 +189,7 @@ class Pass:
             if actual.topology_error:
                 self._topology_delay = _unreadable_topology(actual, self._release)
 
-            untried = [each for each in plan.changes if (each.action, each.key) not in self._tried]
+            untried = [each for each in plan.changes if not self._has_tried(each)]
             if not untried:
                 return plan, actual
 
@@ -202,8 +202,13 @@ class Pass:
         for change in plan.changes:
             yield self._reasons.get(change.key) or _did_not_persist(change)
 
+    def _has_tried(self, change: Change) -> bool:
+        """Compare the body too, because a queue's policy changes again after an entry has."""
+        return self._tried.get((change.action, change.key)) == change.new
+
     def _try_change(self, change: Change, actual: Actual) -> None:
-        self._tried.add((change.action, change.key))
+        self._tried[change.action, change.key] = change.new
+        self._unapplied.pop(change.key, None)
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
             self._reconciler.deletions.record(change, actual)

@@ -170,7 +170,13 @@ class _OwnershipResolver:
     def _withhold_dead_letter_exchange(self, group: QueueGroup) -> None:
         """Keep the workers from rejecting messages that the broker would drop (unrouted.py)."""
         main, wanted, found = group.main, self._desired.objects, self._actual.objects
-        name = find_dead_letter_exchange(main, wanted)
+        # An entry of `policies` that has no route doesn't change what the workers expect.
+        expected = {
+            key: body
+            for key, body in wanted.items()
+            if key not in self._desired.entries or "dead-letter-exchange" in body["definition"]
+        }
+        name = find_dead_letter_exchange(main, expected)
         if name is None or name == find_dead_letter_exchange(main, found):
             return
 

@@ -14,12 +14,16 @@ def find_blocker(
 ) -> Change | None:
     """Return the unapplied change that `change` must wait for, if any.
 
-    Such a blocker creates an object that `change` refers to, or provides the replacement for what
-    `change` removes.
+    Such a blocker creates an object that `change` refers to, protects a queue from `change`, or
+    provides the replacement for what `change` removes.
     """
     for key in _references(change):
         if key in unapplied and unapplied[key].action == "create":
             return unapplied[key]
+
+    for other in unapplied.values():
+        if _would_displace(change, other):
+            return other
 
     if change.action in ("create", "disown"):
         return None
@@ -70,6 +74,17 @@ def _references(change: Change) -> Iterator[Key]:
             yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
     elif change.key == imports.USERS:
         yield imports.TOPOLOGY
+
+
+def _would_displace(change: Change, other: Change) -> bool:
+    """Return whether `change` stores an entry that the queue's policy in `other` has to outrank."""
+    is_stored = all(each.action in ("create", "update") for each in (change, other))
+    if not (is_stored and change.key.kind == other.key.kind == "policy"):
+        return False
+
+    queues = (queue for _, queue, _ in marks.find_queue_policies({other.key: other.new}))
+    pattern = change.new["pattern"]
+    return any(each.vhost == change.key.vhost and matches(pattern, each.name) for each in queues)
 
 
 def _replaces(other: Change, change: Change, actual: Definitions) -> bool:

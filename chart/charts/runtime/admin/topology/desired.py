@@ -24,6 +24,10 @@ class Desired:
     """The objects, with their owner's mark. Users, permissions and imports also have a `role`."""
     owner: str = BROKER_OWNER
     queue_groups: list[QueueGroup] = field(default_factory=list)
+    entries: set[Key] = field(default_factory=set)
+    """The policies from the value `policies`. Every other policy belongs to one queue."""
+    policy_priority: int = 0
+    """The priority of a queue's policy, unless it has to outrank an entry."""
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
     findings: list[Finding] = field(default_factory=list)
@@ -66,6 +70,11 @@ def _build_desired(values: Body, owner: str) -> Desired:
     topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
 
     desired = Desired(owner=owner, queue_groups=list(find_queue_groups(values)))
+    desired.policy_priority = values["policyPriority"]
+    for entry in values["policies"]:
+        name = marks.mark("policy", entry, owner)["name"]
+        desired.entries.add(Key("policy", entry.get("vhost") or "/", name))
+
     for key, body in index(topology).items():
         marked = marks.mark(key.kind, body, owner)
         desired.objects[key_of(key.kind, marked)] = marked

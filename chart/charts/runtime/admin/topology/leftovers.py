@@ -6,26 +6,22 @@ whose type differs from the values also needs a policy that fits its actual type
 
 from collections.abc import Iterator
 
-from admin.common.definitions import (
-    APPLY_TO,
-    Body,
-    Definitions,
-    Key,
-    applies,
-    escape,
-    of_kind,
-    queue_type,
-)
+from admin.common.definitions import APPLY_TO, Body, Definitions, Key, applies, of_kind, queue_type
 from admin.topology.actual import Actual
 from admin.topology.marks import queue_policy
+from admin.topology.objects import policy_for_queue
 
 LIMIT_KEYS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. A leftover keeps all other keys."""
 COMMON_KEYS = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
 """Keys that classic and quorum queues share. A queue ignores a policy with an unsupported key."""
-PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
-STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
-"""Harmless definitions for a policy that has nothing else to set, since a policy can't be empty."""
+
+
+def placeholder(queue: Body) -> dict[str, object]:
+    """Return a harmless definition for a policy that only keeps others away: it can't be empty."""
+    if queue_type(queue) == "stream":
+        return {"queue-leader-locator": "client-local"}
+    return {"overflow": queue["arguments"].get("x-overflow", "reject-publish")}
 
 
 def find_retained(desired: Definitions, actual: Actual, owner: str) -> dict[Key, Body]:
@@ -70,11 +66,11 @@ def _retained_policies(
                 name: policy for name, policy in candidates.items() if applies(policy, queue, type_)
             }
             leaving = {name for name in matching if name in actual.owned and name not in desired}
-            yield from _policy_for_leftover(key, queue, type_, matching, leaving)
+            yield from _policy_for_leftover(key, queue, actual.objects[queue], matching, leaving)
 
 
 def _policy_for_leftover(
-    key: Key, queue: Key, type_: str, matching: Definitions, leaving: set[Key]
+    key: Key, queue: Key, body: Body, matching: Definitions, leaving: set[Key]
 ) -> Iterator[tuple[Key, Body]]:
     """Give a leftover its own policy: the one that is about to be deleted, without its limits.
 
@@ -88,19 +84,11 @@ def _policy_for_leftover(
     definition = _without_limits(matching[source])
     if not definition and matching.keys() - leaving:
         # A queue obeys one policy. Without ours, it would get the limits of a broader one.
-        definition = STREAM_PLACEHOLDER if type_ == "stream" else PLACEHOLDER
-    if not definition:
-        return
+        definition = placeholder(body)
 
-    policy = {
-        "name": key.name,
-        "vhost": key.vhost,
-        "pattern": f"^{escape(queue.name)}$",
-        "apply-to": APPLY_TO[type_],
-        "priority": matching[source]["priority"],
-        "definition": definition,
-    }
-    yield key, policy
+    if definition:
+        policy = policy_for_queue(queue, queue_type(body), definition, matching[source]["priority"])
+        yield key, {**policy, "name": key.name}
 
 
 def _policy_for_other_type(

@@ -155,7 +155,7 @@ def find_queue_owners(objects: Definitions) -> dict[Key, str]:
 
     owners = {}
     for queue in creators:
-        # A delay queue has neither claim nor policy, so it goes with the queue that it serves.
+        # A delay queue has no claim, so it goes with the queue that it serves.
         served = queue._replace(name=delay_target(queue.name))
         owners[queue] = holders.get(queue) or marked.get(served) or marked[queue]
     return owners

@@ -39,7 +39,7 @@ class QueueGroup:
 
     @property
     def delay_queues(self) -> list[Key]:
-        """The queues in which retries wait. They have no policy, claim or binding."""
+        """The queues in which retries wait. They have no claim or binding."""
         return [queue for queue in self.queues[1:] if delay_target(queue.name)]
 
     @property
@@ -67,9 +67,11 @@ def build_topology(values: Body) -> dict[str, list[Body]]:
 
     policies = []
     for queue in queues:
-        definition = _queue_settings(queue, series, (queue["vhost"], queue["name"]) in consumed)
+        key = Key("queue", queue["vhost"], queue["name"])
+        definition = _queue_settings(queue, series, (key.vhost, key.name) in consumed)
         if definition:
-            policies.append(_queue_policy(queue, definition, values["policyPriority"]))
+            priority = values["policyPriority"]
+            policies.append(policy_for_queue(key, queue["type"], definition, priority))
 
     for vhost, name in sorted(consumed):
         queues += _delay_queues(name, vhost)
@@ -123,6 +125,18 @@ def main_queue(queue: Key) -> Key:
     """Return the queue that a dead-letter or delay queue is named after, or else the queue."""
     name = delay_target(queue.name) or queue.name
     return queue._replace(name=name.removesuffix(".dead"))
+
+
+def policy_for_queue(queue: Key, type_: str, definition: Body, priority: int) -> Body:
+    """Describe a policy that matches only one queue, and is named after it."""
+    return {
+        "name": queue.name,
+        "vhost": queue.vhost,
+        "pattern": f"^{escape(queue.name)}$",
+        "apply-to": APPLY_TO[type_],
+        "priority": priority,
+        "definition": definition,
+    }
 
 
 def _parse_series(version: str) -> Series:
@@ -294,17 +308,6 @@ def _binding(binding: Body) -> Body:
         "destination_type": binding["kind"],
         "routing_key": binding.get("routingKey", ""),
         "arguments": binding.get("arguments", {}),
-    }
-
-
-def _queue_policy(queue: Body, definition: Body, priority: int) -> Body:
-    return {
-        "name": queue["name"],
-        "vhost": queue["vhost"],
-        "pattern": f"^{escape(queue['name'])}$",
-        "apply-to": APPLY_TO[queue["type"]],
-        "priority": priority,
-        "definition": definition,
     }
 
 

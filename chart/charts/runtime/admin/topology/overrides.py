@@ -31,10 +31,8 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
         if not own or not obeyed:
             continue
 
-        # Skip entries of the value `policies`: the chart checks those when it renders.
-        if not obeyed["name"].startswith(f"{release.owner}:"):
-            cause = f"the policy {obeyed['name']} displaces its own"
-            yield from _compare(queue, cause, own["definition"], obeyed["definition"])
+        cause = f"the policy {obeyed['name']} displaces its own"
+        yield from _compare(queue, cause, own["definition"], obeyed["definition"])
 
         if row.get("operator_policy"):
             cause = f"the operator policy {row['operator_policy']} applies"

@@ -2,7 +2,7 @@
 
 import hashlib
 from base64 import b64decode
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
@@ -22,6 +22,7 @@ from admin.topology import imports, marks
 from admin.topology.actual import Actual
 from admin.topology.claims import resolve_ownership
 from admin.topology.desired import Desired
+from admin.topology.entries import Entries
 from admin.topology.leftovers import find_retained
 from admin.topology.policies import policy_to_store, stored_names
 
@@ -39,6 +40,8 @@ ADD_ORDER = (
     # A policy needs the routes that it names, and a queue needs its policy before any message.
     "policy's binding",
     "policy",
+    # An entry of `policies` follows the queues' own policies, which must outrank it from the start.
+    "entry",
     # RabbitMQ matches every queue again for each new policy, and most queues are delay queues.
     "delay queue",
     "binding",
@@ -116,6 +119,8 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     """
     owned = resolve_ownership(desired, actual)
     wanted = {**owned.objects, **find_retained(owned.objects, actual, desired.owner)}
+    entries = Entries(wanted, desired, actual)
+    wanted.update(entries.queue_policies())
     wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
     obsolete = [
         key
@@ -143,8 +148,9 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     deletions = list(_deletions([*obsolete, *owned.superseded], actual))
 
     policy_exchanges = set(_policy_exchanges(wanted))
-    delay_queues = {queue for group in desired.queue_groups for queue in group.delay_queues}
-    additions.sort(key=lambda change: _add_rank(change, policy_exchanges, delay_queues))
+    steps = {queue: "delay queue" for group in desired.queue_groups for queue in group.delay_queues}
+    steps |= dict.fromkeys(desired.entries, "entry")
+    additions.sort(key=lambda change: _add_rank(change, policy_exchanges, steps))
     # These come first, since only the binding's mark shows that such an exchange is the release's.
     unrouted = [Change("delete", key, old=actual.objects[key]) for key in owned.unrouted]
     changes = [*unrouted, *additions, *sorted(deletions, key=_delete_rank)]
@@ -157,7 +163,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
         differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=owned.conflicts,
-        notices=owned.notices,
+        notices=[*owned.notices, *entries.findings()],
         queues=sorted(queues),
     )
 
@@ -208,14 +214,14 @@ def _policy_exchanges(wanted: Definitions) -> Iterator[Key]:
             yield Key("exchange", key.vhost, str(policy["definition"][setting]))
 
 
-def _add_rank(change: Change, policy_exchanges: set[Key], delay_queues: set[Key]) -> int:
+def _add_rank(change: Change, policy_exchanges: set[Key], steps: Mapping[Key, str]) -> int:
     kind, vhost, name = change.key
     if change.action == "disown":
         return ADD_ORDER.index("disown")
     if marks.is_claim(change.new):
         return ADD_ORDER.index("claim")
-    if change.key in delay_queues:
-        return ADD_ORDER.index("delay queue")
+    if change.key in steps:
+        return ADD_ORDER.index(steps[change.key])
     if kind == "binding" and Key("exchange", vhost, change.new["source"]) in policy_exchanges:
         return ADD_ORDER.index("policy's binding")
     if kind == "permission" and name == RECONCILER_USER:

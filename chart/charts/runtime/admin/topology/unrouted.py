@@ -4,14 +4,14 @@ A worker rejects a message during an alarm if it finds that exchange, which is u
 the exchange must not exist without the route.
 """
 
-from admin.common.definitions import Body, Definitions, Key, applies, of_kind, queue_type
+from admin.common.definitions import Body, Definitions, Key, is_usable, of_kind, queue_type
 
 
 def find_dead_letter_exchange(queue: Key, objects: Definitions) -> str | None:
     """Return the exchange in a queue's arguments, or else in the policy that the queue obeys."""
     body = objects[queue]
     policies = (policy for _, policy in of_kind(objects, "policy"))
-    matching = [policy for policy in policies if applies(policy, queue, queue_type(body))]
+    matching = [policy for policy in policies if is_usable(policy, queue, queue_type(body))]
     obeyed: Body = max(matching, key=lambda policy: policy["priority"], default={"definition": {}})
 
     by_policy = obeyed["definition"].get("dead-letter-exchange")

@@ -1,0 +1,190 @@
+"""Merges the entries of the value `policies` into the policies of the release's queues.
+
+A queue obeys only one policy, so an entry would take away its dead-letter route. Instead, the
+queue's own policy outranks every entry that matches, and gets a copy of the winning entry's keys.
+
+Only the entries on the broker are merged, because the broker has accepted those. So a new entry
+takes three steps: the queues' policies rise above it, the entry is stored, and its keys are copied.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from admin.common.definitions import (
+    APPLY_TO,
+    Body,
+    Definitions,
+    Key,
+    applies,
+    is_usable,
+    matches,
+    of_kind,
+    queue_type,
+    try_match,
+)
+from admin.common.findings import REFUSED, Finding
+from admin.topology.actual import Actual
+from admin.topology.desired import Desired
+from admin.topology.leftovers import placeholder
+from admin.topology.marks import queue_policy
+from admin.topology.objects import delay_target, policy_for_queue
+from admin.topology.routes import Routes
+
+EXCHANGE, ROUTING_KEY = "dead-letter-exchange", "dead-letter-routing-key"
+LENGTHS = {"max-length", "max-length-bytes"}
+RETENTION = {*LENGTHS, "message-ttl", "max-age", "overflow", EXCHANGE, ROUTING_KEY}
+"""The keys with which an entry takes messages out of a queue."""
+
+Definition = dict[str, Any]
+
+
+class Entries:
+    """The entries on the broker, and what they mean for the release's queues and leftovers."""
+
+    def __init__(self, wanted: Definitions, desired: Desired, actual: Actual) -> None:
+        self._wanted = wanted
+        self._desired = desired
+
+        # A queue's type and arguments can't change, so those on the broker count.
+        found = {**wanted, **actual.objects}
+        self._queues = {
+            key: queue
+            for key, queue in of_kind(found, "queue")
+            if (key in wanted or key in actual.owned) and queue_type(queue) in APPLY_TO
+        }
+        self._main_queues = {group.main for group in desired.queue_groups}
+        exchanges = (exchange for _, exchange in of_kind(found, "exchange"))
+        self._routes = Routes(exchanges, (binding for _, binding in of_kind(found, "binding")))
+
+        own = {queue_policy(queue, desired.owner) for queue in self._queues} - desired.entries
+        policies = dict(sorted(of_kind(actual.objects, "policy")))
+        self._stored = [policies[key] for key in policies if key in actual.owned and key not in own]
+        self._foreign = [policies[key] for key in policies if key not in actual.owned]
+        self._planned = [desired.objects[key] for key in desired.entries]
+
+    def queue_policies(self) -> Iterator[tuple[Key, Body]]:
+        """Yield the policy of each queue that needs one."""
+        sources = self._find_sources()
+        for queue, body in self._queues.items():
+            key, type_ = queue_policy(queue, self._desired.owner), queue_type(body)
+            own = self._wanted.get(key, {})
+            if key in self._desired.entries or (own and not applies(own, queue, type_)):
+                continue
+
+            rivals = (each for each in self._stored + self._planned if applies(each, queue, type_))
+            above = [entry["priority"] + 1 for entry in rivals]
+            if not own and self._obeys_foreign_policy(queue, above):
+                continue
+
+            definition = self._merge(queue, sources[queue])
+            # A full dead-letter target that refused messages would hold up its sources.
+            if not sources[queue]:
+                definition = _refuse_when_full(definition, body)
+
+            if definition or above:
+                priority = max([own.get("priority", self._desired.policy_priority), *above])
+                policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
+                yield key, {**policy, "name": key.name}
+
+    def findings(self) -> Iterator[Finding]:
+        """Refuse each entry that might apply to a queue, but whose pattern Python can't read."""
+        for entry in self._stored:
+            key = Key("policy", entry["vhost"], entry["name"])
+            queues = (queue for queue in self._queues if self._may_merge(entry, queue))
+            if any(try_match(entry["pattern"], queue.name) is None for queue in queues):
+                message = "the chart can't tell whether its pattern matches the chart's queues"
+                step = "Write a pattern that Python can read too, such as [0-9] for [[:digit:]]."
+                yield Finding("error", REFUSED, str(key), message, step)
+
+    def _own_settings(self, queue: Key) -> Definition:
+        policy = self._wanted.get(queue_policy(queue, self._desired.owner), {})
+        return dict(policy.get("definition", {}))
+
+    def _obeys_foreign_policy(self, queue: Key, above: list[int]) -> bool:
+        """Return whether somebody else's policy already keeps the entries away from a queue."""
+        type_ = queue_type(self._queues[queue])
+        others = (policy for policy in self._foreign if is_usable(policy, queue, type_))
+        return any(all(other["priority"] >= each for each in above) for other in others)
+
+    def _may_merge(self, entry: Body, queue: Key) -> bool:
+        if delay_target(queue.name) and queue not in self._main_queues:
+            return False
+
+        has_no_settings = queue in self._wanted and not self._own_settings(queue)
+        is_high_enough = entry["priority"] > 0 or has_no_settings
+        return is_high_enough and is_usable(entry, queue, queue_type(self._queues[queue]))
+
+    def _merge(self, queue: Key, sources: set[str]) -> Definition:
+        """Return a queue's settings with those of the entry that RabbitMQ would choose.
+
+        `sources` are the queues that dead-letter to it.
+        """
+        own = self._own_settings(queue)
+        usable = (entry for entry in self._stored if self._may_merge(entry, queue))
+        matching = [entry for entry in usable if try_match(entry["pattern"], queue.name)]
+        if not matching:
+            return own
+
+        entry = max(matching, key=lambda entry: entry["priority"])
+        added = _harmless_keys(entry, queue_type(self._queues[queue]), sources)
+        merged = own | added
+        if merged.get(EXCHANGE) != own.get(EXCHANGE) and ROUTING_KEY not in added:
+            merged.pop(ROUTING_KEY, None)
+
+        if EXCHANGE in own and not self._find_targets(queue, merged) - {queue}:
+            # The entry's route reaches no other queue, so keep the one that does.
+            merged = own | _without(added, {EXCHANGE, ROUTING_KEY})
+        return merged
+
+    def _find_sources(self) -> Mapping[Key, set[str]]:
+        """Return the names of the queues that dead-letter to each queue."""
+        sources = defaultdict(set)
+        for queue in self._queues:
+            # Workers publish to NAME.dead, even if NAME is a client's queue, or has another route.
+            if queue.name.endswith(".dead"):
+                sources[queue].add(queue.name.removesuffix(".dead"))
+            if not delay_target(queue.name):
+                for target in self._find_targets(queue, self._merge(queue, set())) - {queue}:
+                    sources[target].add(queue.name)
+        return sources
+
+    def _find_targets(self, queue: Key, definition: Definition) -> set[Key]:
+        """Return the queues that may get a queue's dead letters under a policy."""
+        arguments = self._queues[queue]["arguments"]
+        exchange = arguments.get(f"x-{EXCHANGE}", definition.get(EXCHANGE))
+        key = arguments.get(f"x-{ROUTING_KEY}", definition.get(ROUTING_KEY))
+        if exchange == "":
+            return {queue._replace(name=key)} & self._queues.keys()
+
+        names = self._routes.find_queues(queue.vhost, exchange, key) if exchange else set()
+        return {queue._replace(name=name) for name in names}
+
+
+def _harmless_keys(entry: Body, type_: str, sources: set[str]) -> Definition:
+    """Return an entry's definition without the keys that would lose a queue's messages."""
+    definition = entry["definition"]
+    harmful = {"expires"}
+
+    # A quorum queue lacks this kind of overflow, and drops its oldest messages instead.
+    if type_ == "quorum" and definition.get("overflow") == "reject-publish-dlx":
+        harmful.add("overflow")
+    # Looking at a dead letter counts as a delivery.
+    if sources and definition.get("delivery-limit", 0) >= 0:
+        harmful.add("delivery-limit")
+    # Only an entry that is aimed at the dead letters, and not at their source, may drop them.
+    if any(matches(entry["pattern"], source) for source in sources):
+        harmful |= RETENTION
+    return _without(definition, harmful)
+
+
+def _refuse_when_full(definition: Definition, queue: Body) -> Definition:
+    """Keep a queue with a length limit from dropping its oldest messages, unless the user asks."""
+    names = {*definition, *(name.removeprefix("x-") for name in queue["arguments"])}
+    if names & LENGTHS and "overflow" not in names and queue_type(queue) != "stream":
+        return definition | {"overflow": "reject-publish"}
+    return definition
+
+
+def _without(definition: Body, names: set[str]) -> Definition:
+    return {name: value for name, value in definition.items() if name not in names}
