@@ -1,6 +1,7 @@
 """`reconcile`, `wait` and `doctor` as processes of the pod, on a real broker."""
 
 import json
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
@@ -72,17 +73,24 @@ def test_empty_leftover_is_listed_by_doctor_but_not_by_wait(
     assert "If it is still in use, add it to the values again. Otherwise, delete it: " in step
 
 
-def test_wait_abbreviates_many_warnings_and_doctor_lists_all(
+def test_wait_prints_deletions_first_abbreviates_each_kind_and_doctor_lists_all(
     deployment: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Many warnings appear after a reinstall with default values on a larger release's volume."""
-    deployment.upgrade({"users": {f"app{number}": {"password": "pw"} for number in range(15)}})
-    deploy(deployment, {})
+    users = {f"app{number}": {"password": "pw"} for number in range(15)}
+    deployment.upgrade({"users": users, "queues": {"bound": {"bindings": {"amq.topic": ["a"]}}}})
+    foreign = {f"new{number}": {} for number in range(4)}
+    for name in foreign:
+        deployment.send("PUT", "queues", "/", name, durable=True)
+    deploy(deployment, {"queues": foreign})
     deployment.pod.start()
 
     code, output = deployment.pod.run("wait")
-    assert (code, output.count("warning: ")) == (0, 3)
-    assert "Those are 3 of 15 warnings. To see all: kubectl exec deploy/" in output
+    assert code == 0
+    shown = re.findall(r"(?m)^warning: (user|queue bound|queue new)", output)
+    assert shown == ["user"] * 10 + ["queue bound"] + ["queue new"] * 3
+    assert "Those are 10 of 15 deletions. To see all: kubectl exec deploy/" in output
+    assert "Those are 3 of 4 warnings. To see all: kubectl exec deploy/" in output
     findings = doctor(deployment, monkeypatch).findings
     assert sum(finding.code == "deleted" for finding in findings) == 15
 

@@ -76,7 +76,7 @@ def test_values_take_over_the_queue_and_users_of_another_tool(deployment: Deploy
     assert sorted(marks(deployment), key=len) == [{}, {"x-owner": "chart"}]
     assert {each["name"][:6] for each in deployment.get("policies")} == {"chart:"}
 
-    deployment.upgrade({"queues": {"jobs": {}}})
+    deployment.upgrade({"queues": {"jobs": {"bindings": {}}}})
     assert (marks(deployment), deployment.get("users", "app")) == ([{}], None)
     assert deployment.depth("jobs") == 3
 

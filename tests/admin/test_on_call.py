@@ -257,7 +257,7 @@ def test_each_deletion_of_a_revision_is_listed_for_an_hour(
             "queues": {"test": {"bindings": {"events": ["a"]}}},
         }
     )
-    forgetful = {"users": {"crm": {"password": "pw"}}}
+    forgetful = {"users": {"crm": {"password": "pw"}}, "queues": {"test": {"bindings": {}}}}
     deploy(deployment, forgetful)
 
     deployment.pod.start()

@@ -53,8 +53,8 @@ def actual(objects: dict[Key, Body]) -> Actual:
     return Actual(objects, find_owned(objects, "chart"))
 
 
-def plan(desired: list[Body], owned: list[Body]) -> Plan:
-    return make_plan(Desired(marked(*desired)), actual(marked(*owned)))
+def plan(desired: list[Body], owned: list[Body], **fields: set[str]) -> Plan:
+    return make_plan(Desired(marked(*desired), **fields), actual(marked(*owned)))
 
 
 def applied(result: Plan, before: Actual) -> Actual:
@@ -130,7 +130,9 @@ def test_leftover_keeps_its_dead_letter_bindings_unless_the_values_rebind_them()
     route = policy("old", **{"dead-letter-exchange": "dlx"})
     owned = [queue("old"), route, binding("dlx", "archive")]
     assert plan([], owned).changes == []
-    changes = plan([binding("dlx", "other")], owned).changes
+    stated = {"queues.archive.bindings"}
+    assert plan([], owned, stated_bindings=stated).changes == []
+    changes = plan([binding("dlx", "other")], owned, stated_bindings=stated).changes
     assert [change.action for change in changes] == ["create", "delete"]
 
 

@@ -93,6 +93,9 @@ def test_removed_user_policy_and_binding_are_deleted_but_the_exchange_stays(
             "queues": {"test": {"bindings": bindings}},
         }
     )
+    unbound = {"bindings": {}}
+    emptied = {"exchanges": {"events": {"type": "headers"} | unbound}, "queues": {"test": unbound}}
+    assert deployment.upgrade(emptied) == []
     assert deployment.upgrade({}) == []
     assert not deployment.broker.accepts("app", "one")
     deployment.send("DELETE", "exchanges", "/", "events")
@@ -513,7 +516,7 @@ def test_deleted_login_is_restored_through_the_administrator(
     deployment.publish("audit")
     deployment.send("DELETE", "users", RECONCILER_USER)
     assert deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"maxLength": 9}}}) == []
-    assert deployment.policy("audit") == {"max-length": 9}
+    assert deployment.policy("audit") == {"max-length": 9, "overflow": "reject-publish"}
     assert deployment.depth("audit") == 1
     assert not deployment.broker.accepts("app", "one")
 

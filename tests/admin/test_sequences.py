@@ -23,7 +23,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from admin.common.findings import EDITED, LEFTOVER, REFUSED
+from admin.common.findings import EDITED, KEPT, REFUSED
 from admin.reconciler.pause import pause, resume
 from admin.topology.policies import name_without_limits
 from devcluster.host.broker import install_newest
@@ -97,6 +97,8 @@ class Upgrades(RuleBasedStateMachine):
         self.history: list[Values] = []
         self.declared: dict[str, Values] = {}
         """Every queue that was ever in the values, with the limits that it should have."""
+        self.bound: dict[str, set[str]] = {}
+        """Each queue's routing keys, from the last revision in which it had `bindings`."""
         self.ever_consumed: set[str] = set()
         self.foreign: dict[str, set[str]] = {"users": set(), "policies": set(), "bindings": set()}
         self.messages: Counter[str] = Counter()
@@ -255,8 +257,11 @@ class Upgrades(RuleBasedStateMachine):
         Upgrades.steps += 1
         status = self.deployment.pod.status()
         assert status.drift == []
-        leftovers = {finding.subject for finding in status.findings if finding.code == LEFTOVER}
+        leftovers = {each.subject for each in status.findings if "no longer in" in each.message}
         assert leftovers == self._expected_leftovers()
+        kept = {finding.subject for finding in status.findings if finding.code == KEPT}
+        stated = {name for name, entry in self.values["queues"].items() if "bindings" in entry}
+        assert kept == {f"queue {name}" for name, _ in self._bindings() if name not in stated}
         edited = {finding.subject for finding in status.findings if finding.code == EDITED}
         assert edited == {
             f"policy chart:{name}"
@@ -275,6 +280,9 @@ class Upgrades(RuleBasedStateMachine):
     def _upgrade(self) -> None:
         self.history.append(deepcopy(self.values))
         self.ever_consumed |= self._consumed()
+        for name, entry in self.values["queues"].items():
+            if "bindings" in entry:
+                self.bound[name] = self._routing_keys(name)
         for name in self.declared.keys() | self._listed():
             before = self.declared.get(name, {})
             after = self.declared[name] = self._limits_in_values(name)
@@ -314,7 +322,7 @@ class Upgrades(RuleBasedStateMachine):
         return set(self.values["queues"]) | self._consumed()
 
     def _bindings(self) -> list[tuple[str, str]]:
-        return sorted((name, key) for name in self._listed() for key in self._routing_keys(name))
+        return sorted((name, key) for name, keys in self.bound.items() for key in keys)
 
     def _routing_keys(self, queue: str) -> set[str]:
         entry = self.values["queues"].get(queue, {})

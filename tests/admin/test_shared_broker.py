@@ -184,7 +184,7 @@ def test_changing_one_service_keeps_equal_bindings_of_another_service_or_a_clien
     channel.queue_bind("invoices", "amq.topic", "a")
 
     billing.upgrade(consuming("invoices", invoices=bound("a", "b")))
-    billing.upgrade(consuming("invoices"))
+    billing.upgrade(consuming("invoices", invoices={"bindings": {}}))
     assert routes(deployment) == {("orders", "a", shop.owner), ("invoices", "a", "")}
     assert shop.pod.reconcile() == []
 

@@ -76,7 +76,7 @@ def test_route_that_an_earlier_owner_left_is_reported_once_it_leaves_the_values(
     deployment.send("DELETE", "exchanges", "/", "owner:shop.shop-rabbitmq-workers")
     assert renamed.pod.reconcile() == []
 
-    (finding,) = renamed.upgrade(consuming("jobs"))
+    (finding,) = renamed.upgrade(consuming("jobs", jobs={"bindings": {}}))
     assert (finding.code, deployment.bindings("amq.topic")) == (FOREIGN, {("jobs", "a.#")})
     assert "the release shop-rabbitmq-workers" in finding.message
     assert finding.subject == "binding from amq.topic to jobs with key 'a.#'"

@@ -7,7 +7,7 @@ SEQUENCES=40 STEPS=40 gives a long run.
 import os
 from collections import Counter, defaultdict
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import pytest
 from hypothesis import HealthCheck, settings
@@ -35,7 +35,7 @@ ENTRIES: st.SearchStrategy[Values] = st.one_of(
         {"maxLength": st.integers(1000, 1002)},
         optional={
             "adopt": st.just(True),
-            "bindings": st.sampled_from([{"amq.topic": ["a"]}, {"amq.topic": ["a", "b"]}]),
+            "bindings": st.sampled_from([{}, {"amq.topic": ["a"]}, {"amq.topic": ["a", "b"]}]),
         },
     ),
 )
@@ -51,6 +51,8 @@ class Queue:
     first_release: str
     """The release that declared the queue. For a manually declared queue, the first to adopt it."""
     is_claimed: bool = False
+    successors: set[str] = field(default_factory=set)
+    """The releases that wait for the owner to give up the queue."""
     limit: int | None = None
     messages: int = 0
 
@@ -78,6 +80,9 @@ class Model:
         """Update the model for one pass of a release, and return its conflicts."""
         self.drop_claims(release, entries)
         if conflicts := self.conflicts(release, entries):
+            for name, queue in self.queues.items():
+                if name in conflicts or not queue.is_claimed:
+                    queue.successors.discard(release)
             return conflicts
 
         for name, entry in entries.items():
@@ -85,21 +90,34 @@ class Model:
             if entry and not queue.is_claimed:
                 queue.owner, queue.is_claimed = release, True
                 queue.first_release = queue.first_release or release
+                queue.successors.discard(release)
+            elif entry and queue.owner != release:
+                queue.successors.add(release)
 
         for name, queue in self.queues.items():
             if queue.owner == release:
                 queue.limit = entries.get(name, {}).get("maxLength")
 
-        self.routes[release] = {
+        kept = {route for route in self.routes[release] if self.keeps(release, entries, route[0])}
+        self.routes[release] = kept | {
             (name, key)
             for name, entry in entries.items()
             for key in entry.get("bindings", {}).get("amq.topic", [])
         }
         return set()
 
+    def keeps(self, release: str, entries: Values, name: str) -> bool:
+        """Return whether a release keeps its old bindings to a queue."""
+        queue = self.queues[name]
+        is_leaving = name not in entries and queue.successors
+        is_wanted = release in queue.successors or (queue.owner == release and not is_leaving)
+        return is_wanted and "bindings" not in entries.get(name, {})
+
     def drop_claims(self, release: str, entries: Values) -> None:
         """Drop a release's claims to the queues that its entries don't configure."""
         for name, queue in self.queues.items():
+            if not entries.get(name):
+                queue.successors.discard(release)
             if queue.owner == release and not entries.get(name):
                 queue.is_claimed = False
 

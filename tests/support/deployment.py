@@ -148,6 +148,12 @@ class Deployment:
                     target = path(section, "/", each["name"])
                     status, _ = self.broker.answer_to(OPERATOR, OPERATOR, target, "DELETE")
                     assert status in (204, 404)  # An auto-delete object may be gone by now.
+        for each in self.get("bindings", "/"):
+            # The release would keep these, as it does when a values file is forgotten.
+            source, destination = each["source"], each["destination"]
+            if source not in ("", "owner:chart", destination):
+                ends = ("e", source, each["destination_type"][0], destination)
+                self.send("DELETE", "bindings", "/", *ends, each["properties_key"])
         for section in ("vhosts", "users", "global_parameters"):
             for each in definitions[section]:
                 if each["name"] not in ALWAYS_THERE:

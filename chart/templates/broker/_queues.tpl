@@ -165,7 +165,11 @@ Usage: dict "root" $ "name" NAME "overrides" (its entry)
   */ -}}
   {{- if ne $type "stream" -}}
     {{- $isTarget := eq .name ($all.deadLetter.queue | default "") -}}
-    {{- $isBoundToTarget := hasKey (.overrides.bindings | default dict) ($all.deadLetter.exchange | default "") -}}
+    {{- $exchange := $all.deadLetter.exchange | default "" -}}
+    {{- $isBoundToTarget := dig "bindings" $exchange false .overrides -}}
+    {{- range .root.Values.appBindings -}}
+      {{- $isBoundToTarget = or $isBoundToTarget (dig $.name $exchange false .) -}}
+    {{- end -}}
     {{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
     {{- if or .overrides.deadLetter $isTarget $isBoundToTarget -}}
       {{- $_ := set $defaults "deadLetter" (pick $all.deadLetter "enabled") -}}
@@ -204,34 +208,47 @@ Usage: dict "root" $ "name" NAME "queue" QUEUE
 {{- end -}}
 
 {{/*
-Prints the bindings of `queues` and `exchanges` as JSON: {path, vhost, source, destination, kind,
-routingKey, arguments}
+Prints the bindings of `queues`, `exchanges` and `appBindings` as JSON: {path, vhost, source,
+destination, kind, routingKey, arguments}. An app's binding has the app's name in the argument x-app.
 */}}
 {{- define "rabbitmq-workers.bindings" -}}
-  {{- $bindings := list -}}
+  {{- $destinations := list -}}
   {{- range $kind, $entries := dict "queue" .Values.queues "exchange" .Values.exchanges -}}
     {{- range $name, $entry := $entries -}}
-      {{- $vhost := $entry.vhost | default "/" -}}
-      {{- if eq $kind "queue" -}}
-        {{- $queue := or (get $.facts.queues $name) (get $.facts.queues (trimSuffix ".dead" $name)) dict -}}
-        {{- $vhost = $queue.vhost | default $vhost -}}
-      {{- end -}}
+      {{- $destination := dict "path" (printf "%ss.%s.bindings" $kind $name) "kind" $kind "name" $name -}}
+      {{- $destinations = append $destinations (merge $destination (pick $entry "vhost" "bindings")) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range $app, $queues := .Values.appBindings -}}
+    {{- range $name, $bindings := $queues -}}
+      {{- $destination := dict "path" (printf "appBindings.%s.%s" $app $name) "kind" "queue" "name" $name -}}
+      {{- $destinations = append $destinations (merge $destination (dict "app" $app "bindings" $bindings)) -}}
+    {{- end -}}
+  {{- end -}}
 
-      {{- range $source, $routes := $entry.bindings -}}
-        {{- range $route := $routes -}}
-          {{- if kindIs "string" $route -}}
-            {{- $route = dict "routingKey" $route -}}
-          {{- end -}}
-          {{- include "rabbitmq-workers.dropNulls" $route -}}
-          {{- $bindings = append $bindings (dict
-                "path" (printf "%ss.%s.bindings" $kind $name)
-                "vhost" $vhost
-                "source" $source
-                "destination" $name
-                "kind" $kind
-                "routingKey" ($route.routingKey | default "")
-                "arguments" ($route.arguments | default dict)) -}}
+  {{- $bindings := list -}}
+  {{- range $destination := $destinations -}}
+    {{- $vhost := .vhost | default "/" -}}
+    {{- if eq .kind "queue" -}}
+      {{- $queue := or (get $.facts.queues .name) (get $.facts.queues (trimSuffix ".dead" .name)) dict -}}
+      {{- $vhost = $queue.vhost | default $vhost -}}
+    {{- end -}}
+    {{- $mark := hasKey . "app" | ternary (dict "x-app" .app) dict -}}
+
+    {{- range $source, $routes := .bindings -}}
+      {{- range $route := $routes -}}
+        {{- if kindIs "string" $route -}}
+          {{- $route = dict "routingKey" $route -}}
         {{- end -}}
+        {{- include "rabbitmq-workers.dropNulls" $route -}}
+        {{- $bindings = append $bindings (dict
+              "path" $destination.path
+              "vhost" $vhost
+              "source" $source
+              "destination" $destination.name
+              "kind" $destination.kind
+              "routingKey" ($route.routingKey | default "")
+              "arguments" (merge (dict) $mark ($route.arguments | default dict))) -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}

@@ -88,6 +88,11 @@ chart can declare nothing.
       {{- $found = append $found (printf "queues.%s.%s" $name $key) }}
     {{- end }}
   {{- end }}
+  {{- range $app, $queues := .Values.appBindings }}
+    {{- if $queues }}
+      {{- $found = append $found (print "appBindings." $app) }}
+    {{- end }}
+  {{- end }}
   {{- range .facts.workers }}
     {{- if .componentValues.user }}
       {{- $found = append $found (printf "%s.user" .path) }}

@@ -1,7 +1,7 @@
 {{/*
 Reports an upgrade that would start a sample in place of a worker that runs other code, or that is
 off. That is what a forgotten values file looks like, and such an upgrade would also delete the
-application's bindings and users.
+application's users.
 */}}
 {{- define "rabbitmq-workers.checks.samples" -}}
   {{- $defaults := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
@@ -58,9 +58,9 @@ release has bindings, and the new values have no queue and no exchange.
   {{- if and .Release.IsUpgrade .facts.hasReconciler (not $hasContent) }}
     {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
     {{- if (dig "data" "desired.json" "{}" $state | fromJson).bindings }}
-      - these values have no queues and no exchanges, so the upgrade would delete every binding of the
-        release. A values file is probably missing. Pass all your values. To delete the bindings on
-        purpose, keep the queues and exchanges for one more upgrade, without their `bindings`
+      - these values have no queues and no exchanges, but the release has bindings. A values file is
+        probably missing. Pass all your values. To remove everything on purpose, first upgrade with
+        `bindings: {}` for each queue and exchange
     {{- end }}
   {{- end }}
 {{- end -}}

@@ -78,6 +78,19 @@ Usage: root
   {{- $bindings = append $bindings (omit . "path") -}}
 {{- end -}}
 
+{{- /* Only a value that is present, even as {}, replaces the bindings that it listed before. */ -}}
+{{- $stated := list -}}
+{{- range $section, $entries := dict "queues" .Values.queues "exchanges" .Values.exchanges -}}
+  {{- range $name, $entry := $entries -}}
+    {{- if hasKey $entry "bindings" -}}
+      {{- $stated = append $stated (printf "%s.%s.bindings" $section $name) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- range $app, $_ := .Values.appBindings -}}
+  {{- $stated = append $stated (print "appBindings." $app) -}}
+{{- end -}}
+
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies -}}
   {{- $policies = append $policies (set (deepCopy $policy) "name" $name) -}}
@@ -109,6 +122,7 @@ Usage: root
   "exchanges": {{ include "rabbitmq-workers.state.lines" $exchanges }},
   "queues": {{ include "rabbitmq-workers.state.lines" $queues }},
   "bindings": {{ include "rabbitmq-workers.state.lines" $bindings }},
+  "statedBindings": {{ include "rabbitmq-workers.state.lines" $stated }},
   "policies": {{ include "rabbitmq-workers.state.lines" $policies }},
   "consumers": {{ include "rabbitmq-workers.state.lines" $consumers }},
   "users": {{ include "rabbitmq-workers.state.lines" $users }},

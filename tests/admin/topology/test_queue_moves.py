@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import pytest
 
-from admin.common.findings import FOREIGN, LEFTOVER, REFUSED
+from admin.common.findings import FOREIGN, KEPT, REFUSED
 from tests.admin.services import Service, consuming
 from tests.support.deployment import OPERATOR, Deployment
 
@@ -87,7 +87,7 @@ def test_move_that_is_reverted_in_the_same_order_is_not_refused(
     shop.upgrade(LISTED)
     move(deployment, shop, billing)
 
-    assert {finding.code for finding in billing.upgrade(DROPPED)} == {LEFTOVER}
+    assert {finding.code for finding in billing.upgrade(DROPPED)} == {KEPT}
     assert (shop.upgrade(LISTED), billing.pod.reconcile()) == ([], [])
     assert_works(deployment, shop)
 

@@ -164,7 +164,7 @@ def test_upgrade_of_a_lone_broker_without_its_queues_and_exchanges_is_refused(
 
     (error,) = refusals(render, values(BROKER_ONLY), options)
 
-    assert "would delete every binding" in error
+    assert "first upgrade with `bindings: {}`" in error
 
 
 @pytest.mark.parametrize(

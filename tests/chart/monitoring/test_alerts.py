@@ -142,6 +142,7 @@ IDENTITY = {"rabbitmq_endpoint": "aggregated"}
 OLD_VERSION = series("rabbitmq_build_info", job="broker", pod="b-0", rabbitmq_version="4.3.6")
 DRIFT = series("rabbitmq_reconciler_drift", job="reconciler", reason="refused")
 EXPIRY = series("rabbitmq_reconciler_certificate_expiry_timestamp_seconds", job="reconciler")
+FORGOTTEN = series("rabbitmq_reconciler_forgotten_messages", job="reconciler", queue="old")
 WELL: Series = {
     EXPIRY: constant(8 * 86_400),
     DRIFT: constant(0),
@@ -240,6 +241,8 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         {series("rabbitmq_reconciler_unmanaged", job="reconciler", reason="edited"): constant(1)},
         {"RabbitMQPolicyEdited"},
     ),
+    "a forgotten queue fills": ({FORGOTTEN: growing(1)}, {"RabbitMQForgottenQueueGrows"}),
+    "a forgotten queue gets no more messages": ({FORGOTTEN: constant(50)}, set()),
     "the reconciler is paused": (
         {series("rabbitmq_reconciler_paused", job="reconciler"): constant(1)},
         {"RabbitMQReconcilerPaused"},

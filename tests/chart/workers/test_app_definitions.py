@@ -56,6 +56,8 @@ def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[
     }
 
     declared = desired(render(chart, values))
+    for binding in declared["bindings"]:  # Only the reconciler needs this mark.
+        binding["arguments"].pop("x-app", None)
     printed = app_definitions(shop(), "/", version)
     if version >= (4, 3):  # Only the chart adds a pause for other programs' consumers.
         (receipts,) = (policy for policy in printed["policies"] if policy["name"] == "receipts")

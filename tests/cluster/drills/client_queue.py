@@ -65,7 +65,7 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     (user.folder / "client.py").write_text(CLIENT)
     (user.folder / "app").mkdir()
     (user.folder / "app/shop.py").write_text(APP)
-    user.run("(cd app && workers values shop:app) > app.yaml")
+    user.run(f"(cd app && {old}/.venv/bin/workers values shop:app) > app.yaml")
 
     upgrade(user, "old/chart -f old-image.yaml --set consumer.enabled=false,producer.enabled=false")
     run_client(user, 0, "orders", "unadopted")

@@ -33,6 +33,41 @@ def book(order: int, message: Message) -> None:
     shop, key = message.headers["shop"], message.original_routing_key
     print(f"booked {{order}} {{shop}} {{key}} attempt {{message.attempt}}.", flush=True)
 """
+ENTRIES = r"""
+consumer: {replicas: 0}
+policies:
+  long-jobs:
+    pattern: ^(orders|theirs)$
+    priority: 2
+    definition: {dead-letter-exchange: orders.dead, consumer-timeout: 7200000}
+  retention: {pattern: \.dead$, priority: 1, definition: {message-ttl: 86400000}}
+  cap: {pattern: .*, priority: 0, definition: {max-length: 99999, overflow: reject-publish}}
+"""
+CLIENT = """
+import os, sys, pika
+
+parameters = pika.URLParameters(os.environ["MQ_URL"])
+parameters.credentials.password = os.environ["MQ_PASSWORD"]
+channel = pika.BlockingConnection(parameters).channel()
+if sys.argv[1] == "send":
+    channel.queue_declare("theirs", durable=True)
+    channel.tx_select()
+    for order in range(int(sys.argv[2])):
+        expiry = pika.BasicProperties(expiration=str(order * 100))
+        channel.basic_publish("", "orders", str(order), expiry)
+    channel.tx_commit()
+else:
+    bodies = set()
+    for queue in ("orders", "orders.dead"):
+        for method, _, body in channel.consume(queue, auto_ack=True, inactivity_timeout=10):
+            if method is None:
+                break
+            bodies.add(body)
+        channel.cancel()
+    print(f"found {len(bodies)}.")
+"""
+"""Ten orders expire each second, so that only the queue's policy keeps them."""
+ORDERS = 15_000
 DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
 
 
@@ -70,6 +105,34 @@ def test_upgrade_keeps_messages_retries_dead_letters_and_passwords(user: Reader)
     # The reconciler deletes only what has its mark, which the old one has written.
     assert "retired" not in rabbitmqctl(user, "list_bindings routing_key")
     user.run("helm test own")
+
+
+def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user: Reader) -> None:
+    def wait_for_more_failures() -> dict[str, str]:
+        """Return the policy of each queue, once messages have failed under these policies."""
+        before = count_messages(user, "orders.dead")
+        wait_for(lambda: count_messages(user, "orders.dead") > before)
+        rows = rabbitmqctl(user, "list_queues name policy")
+        print(f"{before} dead letters:\n{rows}")
+        return dict(re.findall(r"(?m)^(\S+)\t(.*)$", rows))
+
+    old = check_out(user.folder / "old")
+    user.target.cluster.load([old_python_image(old)])
+    (user.folder / "entries.yaml").write_text(ENTRIES)
+    (user.folder / "client.py").write_text(CLIENT)
+    app = APP.format(is_fixed=False, keys=["order.*"])
+    deploy(user, app, f"{old}/.venv/bin/workers", "old/chart -f entries.yaml")
+    run_connected(user, f"python client.py send {ORDERS}")
+    before = wait_for_more_failures()
+
+    deploy(user, app, "workers", "./chart -f entries.yaml")
+    upgraded = wait_for_more_failures()
+    assert upgraded["orders"].startswith("chart:orders")
+    assert upgraded["theirs"] == before["theirs"] == "chart:long-jobs"
+
+    user.run("helm rollback own 1 --wait --timeout 10m")
+    assert wait_for_more_failures() == before
+    assert f"found {ORDERS}." in run_connected(user, "python client.py count")
 
 
 def deploy(user: Reader, app: str, workers: str, chart: str) -> None:

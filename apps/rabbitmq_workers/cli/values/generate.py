@@ -44,9 +44,13 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     # declares it. Its settings are left to the release that consumes it.
     declared = [queue for queue in app.queues if queue not in app.consumers]
     declared = [queue for queue in declared if not is_dead_letter_queue(app, queue)]
+    bindings = _bindings(app)
+    declared += bindings
     sections = {
         "queues": {queue: entry for queue, entry in queues.items() if entry or queue in declared},
         "exchanges": {exchange: {"type": kind} for exchange, kind in own_exchanges(app).items()},
+        # Printed even without bindings, because the chart keeps the bindings of an absent app.
+        "appBindings": {_slug(name): bindings},
         "users": {user: _user_values(app)},
         "producer": {"enabled": False},
         "consumer": consumer,
@@ -59,17 +63,21 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     return {section: content for section, content in sections.items() if content}
 
 
+def _bindings(app: App) -> Values:
+    """Return the app's routing keys, by queue and exchange."""
+    bindings: Values = {}
+    for binding in app.bindings:
+        keys = bindings.setdefault(binding.queue, {}).setdefault(binding.exchange, [])
+        keys.append(binding.routing_key)
+    return bindings
+
+
 def _queue_values(app: App, queue: str) -> Values:
     """Return what the broker must know of a queue.
 
     Options such as `concurrency` stay out: a copy in the values would override the decorator.
     """
     entry: Values = {}
-    for binding in app.bindings:
-        if binding.queue == queue:
-            keys = entry.setdefault("bindings", {}).setdefault(binding.exchange, [])
-            keys.append(binding.routing_key)
-
     if queue not in app.consumers or is_dead_letter_queue(app, queue):
         return entry
 

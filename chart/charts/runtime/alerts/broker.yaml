@@ -208,6 +208,15 @@
   severity: warning
   summary: A policy was edited by hand
   description: '{{ $value }} policies differ from the values. Run doctor.'
+- alert: RabbitMQForgottenQueueGrows
+  to: reconciler
+  expr: |
+    max by (vhost, queue) (rabbitmq_reconciler_forgotten_messages{$reconciler}) > 0
+    and max by (vhost, queue) (delta(rabbitmq_reconciler_forgotten_messages{$reconciler}[1h])) > 0
+  for: 10m
+  severity: warning
+  summary: A queue left the values, but still gets messages
+  description: '{{ $labels.queue }} (virtual host {{ $labels.vhost }}) is still bound, and has grown to {{ $value }} messages. Run doctor.'
 - alert: RabbitMQReconcilerPaused
   to: reconciler
   expr: max(rabbitmq_reconciler_paused{$reconciler}) > 0

@@ -53,6 +53,8 @@ data:
       ],
       "bindings": [
       ],
+      "statedBindings": [
+      ],
       "policies": [
       ],
       "consumers": [

@@ -50,6 +50,8 @@ data:
       ],
       "bindings": [
       ],
+      "statedBindings": [
+      ],
       "policies": [
       ],
       "consumers": [

@@ -49,6 +49,8 @@ data:
       ],
       "bindings": [
       ],
+      "statedBindings": [
+      ],
       "policies": [
       ],
       "consumers": [

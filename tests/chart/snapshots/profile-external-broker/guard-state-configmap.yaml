@@ -29,6 +29,8 @@ data:
       ],
       "bindings": [
       ],
+      "statedBindings": [
+      ],
       "policies": [
       ],
       "consumers": [

@@ -32,6 +32,9 @@ data:
       "bindings": [
         {"arguments":{},"destination":"invoices","kind":"queue","routingKey":"order.placed","source":"orders","vhost":"/"}
       ],
+      "statedBindings": [
+        "queues.invoices.bindings"
+      ],
       "policies": [
       ],
       "consumers": [

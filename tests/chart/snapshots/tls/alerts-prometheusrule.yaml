@@ -284,6 +284,19 @@ spec:
             namespace: default
             release: release-name
             severity: warning
+        - alert: RabbitMQForgottenQueueGrows
+          annotations:
+            description: '{{ $labels.queue }} (virtual host {{ $labels.vhost }}) is still bound, and has grown to {{ $value }} messages. Run doctor.'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqforgottenqueuegrows'
+            summary: A queue left the values, but still gets messages
+          expr: |-
+            max by (vhost, queue) (rabbitmq_reconciler_forgotten_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0
+            and max by (vhost, queue) (delta(rabbitmq_reconciler_forgotten_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler"}[1h])) > 0
+          for: 10m
+          labels:
+            namespace: default
+            release: release-name
+            severity: warning
         - alert: RabbitMQReconcilerPaused
           annotations:
             description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'

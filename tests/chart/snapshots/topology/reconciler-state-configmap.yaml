@@ -63,6 +63,12 @@ data:
         {"arguments":{},"destination":"letters","kind":"queue","routingKey":"mails","source":"returns","vhost":"/"},
         {"arguments":{},"destination":"orders","kind":"queue","routingKey":"order.*","source":"events","vhost":"/"}
       ],
+      "statedBindings": [
+        "exchanges.returns.bindings",
+        "queues.clicks.bindings",
+        "queues.letters.bindings",
+        "queues.orders.bindings"
+      ],
       "policies": [
         {"applyTo":"queues","definition":{"max-length":100},"name":"returns","pattern":"^returns\\.","priority":10}
       ],

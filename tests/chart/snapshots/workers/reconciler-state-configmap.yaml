@@ -54,6 +54,8 @@ data:
       ],
       "bindings": [
       ],
+      "statedBindings": [
+      ],
       "policies": [
       ],
       "consumers": [

@@ -10,9 +10,11 @@ from urllib.parse import urlsplit
 from admin.commands.rollout import Rollout
 from admin.common.errors import UnreachableError, describe_error
 from admin.common.findings import (
+    DELETED,
     DIFFERS,
     EDITED,
     FOREIGN,
+    KEPT,
     PAUSED,
     REFUSED,
     WAITING,
@@ -27,8 +29,10 @@ from admin.reconciler.status import Status, fetch_status
 POLL_INTERVAL = 0.5
 CONFIRMATIONS = 3
 """How many passes in a row must report a refusal. A restart can cause a false refusal."""
-MAX_FINDINGS = {"warning": 3, "error": 10}
-"""How many findings to print. Few, because Helm 4 prints a hook's whole log as one line."""
+MAX_FINDINGS = {"deletions": 10, "warnings about kept bindings": 10, "warnings": 3, "errors": 10}
+"""What to print, in order, and how many. Few, because Helm 4 prints a hook's log as one line."""
+OWN_LIMITS = {DELETED: "deletions", KEPT: "warnings about kept bindings"}
+"""The signs of a forgotten values file, which must neither be cut off nor hide other warnings."""
 MATCH_GRACE = 30.0
 """Seconds to wait for the reconciler even if the rollout has used up the timeout."""
 
@@ -81,15 +85,19 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
 
 
 def _show_briefly(findings: list[Finding], settings: Settings) -> None:
-    """Print the first warnings and the first errors, and count them if there are more."""
+    """Print the first findings of each kind, and count them if there are more."""
     reconciler = urlsplit(settings.reconciler_url).hostname
     doctor = f"kubectl exec deploy/{reconciler} -- python3 -m admin doctor"
 
-    for severity, limit in MAX_FINDINGS.items():
-        selected = merge_similar(finding for finding in findings if finding.severity == severity)
+    for kind, limit in MAX_FINDINGS.items():
+        selected = merge_similar(finding for finding in findings if _kind(finding) == kind)
         show_findings(selected[:limit])
         if len(selected) > limit:
-            show(f"Those are {limit} of {len(selected)} {severity}s. To see all: {doctor}")
+            show(f"Those are {limit} of {len(selected)} {kind}. To see all: {doctor}")
+
+
+def _kind(finding: Finding) -> str:
+    return OWN_LIMITS.get(finding.code, f"{finding.severity}s")
 
 
 def _verdict(status: Status, timeout: float) -> str:

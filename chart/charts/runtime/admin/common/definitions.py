@@ -96,6 +96,11 @@ def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
     return ((key, body) for key, body in definitions.items() if key.kind == kind)
 
 
+def destination_of(binding: Body) -> Key:
+    """Return the queue or exchange that a binding leads to."""
+    return Key(binding["destination_type"], binding["vhost"], binding["destination"])
+
+
 def queue_type(queue: Body) -> str:
     """Return quorum, classic or stream. Old brokers export only the argument."""
     return str(queue.get("type") or queue["arguments"].get("x-queue-type", "classic"))

@@ -2,7 +2,7 @@
 
 from time import gmtime, strftime, time
 
-from admin.common.definitions import Body, Key, key_of, of_kind
+from admin.common.definitions import Body, Definitions, Key, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
@@ -19,9 +19,9 @@ class DeletionLog:
     def __init__(self) -> None:
         self._deleted_at: dict[Key, float] = {}
 
-    def record(self, change: Change, before: Actual) -> None:
+    def record(self, change: Change, before: Actual, desired: Definitions) -> None:
         """Remember an applied change if it is a deletion that is worth reporting."""
-        if change.action == "delete" and _is_worth_reporting(change.key, before):
+        if change.action == "delete" and _is_worth_reporting(change.key, before, desired):
             self._deleted_at[change.key] = time()
 
     def findings(self) -> list[Finding]:
@@ -35,12 +35,12 @@ class DeletionLog:
         return findings
 
 
-def _is_worth_reporting(key: Key, actual: Actual) -> bool:
+def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
     """Return False for routine cleanup, as after a queue was deleted or changed its owner."""
     body = actual.objects[key]
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
-    if key.kind == "binding" and _has_duplicate(key, actual):
+    if key.kind == "binding" and _has_duplicate(key, {**actual.objects, **desired}):
         return False
     # The shared worker user's permissions are generated, not listed in the values. They are deleted
     # when each worker gets its own user.
@@ -54,16 +54,11 @@ def _is_worth_reporting(key: Key, actual: Actual) -> bool:
     return queue is None or queue in actual.owned
 
 
-def _has_duplicate(binding: Key, actual: Actual) -> bool:
-    """Return whether somebody else's binding routes the same messages."""
-    route = _route(actual.objects[binding])
-    others = (body for key, body in of_kind(actual.objects, "binding") if key != binding)
-    return any(_route(other) == route for other in others)
-
-
-def _route(binding: Body) -> Key:
-    """Return a key that is equal for bindings that differ only in their owner."""
-    return key_of("binding", marks.mark("binding", binding, "anybody"))
+def _has_duplicate(binding: Key, objects: Definitions) -> bool:
+    """Return whether another binding routes the same messages."""
+    route = marks.route_of(objects[binding])
+    others = (body for key, body in of_kind(objects, "binding") if key != binding)
+    return any(marks.route_of(other) == route for other in others)
 
 
 def _generated_for(key: Key, body: Body) -> Key | None:

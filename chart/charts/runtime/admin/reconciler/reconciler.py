@@ -8,7 +8,7 @@ from time import monotonic
 from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
 from admin.common import dead_letters
-from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
+from admin.common.definitions import IMPORT_ROLE, Body, Key, destination_of, index, of_kind
 from admin.common.errors import AdminError, ApiError, InputError, UnreachableError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
@@ -51,6 +51,8 @@ class Reconciler:
         """On an external broker, the release's queues with their counts, from the last pass."""
         self.stuck: list[Body] = []
         """The release's queues whose dead letters couldn't leave in the last pass."""
+        self.forgotten: list[Body] = []
+        """The queues that left the values but were still bound in the last pass."""
         self.certificate_expiry: float | None = None
         """As in `Management`. Failed passes keep it, because they all fail after the expiry."""
         self._last_login: Login | None = None
@@ -89,7 +91,10 @@ class Reconciler:
         if release.is_external:
             self.queues = [actual.objects[key] for key in plan.queues if key in actual.objects]
         if all(node.running for node in nodes):  # Otherwise listing the queues may hang.
-            self.stuck = _find_stuck(api, release, plan)
+            queues = _list_queues(api, release, plan)
+            self.stuck = list(filter(dead_letters.count_stuck, queues.values()))
+            forgotten = set(map(destination_of, plan.kept_bindings)) & set(plan.leftovers)
+            self.forgotten = [queue for key, queue in queues.items() if key in forgotten]
         if actual.paused_since:
             return [*desired.findings, paused_finding(actual.paused_since, plan, release)]
 
@@ -211,7 +216,7 @@ class Pass:
         self._unapplied.pop(change.key, None)
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
-            self._reconciler.deletions.record(change, actual)
+            self._reconciler.deletions.record(change, actual, self._desired.objects)
             return
 
         self._unapplied[change.key] = change
@@ -348,15 +353,15 @@ def _declares_queues(change: Change) -> bool:
     return change.key.kind == "queue" or change.key == imports.TOPOLOGY
 
 
-def _find_stuck(api: Management, release: Release, plan: Plan) -> list[Body]:
-    """Return the release's queues that hold dead letters. RabbitMQ's own metrics can't tell."""
+def _list_queues(api: Management, release: Release, plan: Plan) -> dict[Key, Body]:
+    """Return the release's queues, with the counts for what RabbitMQ's own metrics can't tell."""
     try:
-        rows = api.get(f"{list_path('queues', release)}?columns={dead_letters.COLUMNS}")
+        rows = api.get(f"{list_path('queues', release)}?columns={dead_letters.COLUMNS},messages")
     except ApiError, UnreachableError:  # One odd or silent queue must not fail the pass.
-        return []
+        return {}
 
-    stuck = filter(dead_letters.count_stuck, rows)
-    return [row for row in stuck if Key("queue", row["vhost"], row["name"]) in plan.queues]
+    queues = index({"queues": rows})
+    return {key: queues[key] for key in plan.queues if key in queues}
 
 
 def _waiting_for_majority(nodes: list[Node], release: Release) -> Finding:

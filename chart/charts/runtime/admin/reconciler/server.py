@@ -11,7 +11,7 @@ from threading import Thread
 
 from admin.common.dead_letters import count_stuck, describe_route
 from admin.common.definitions import Body
-from admin.common.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, WAITING
+from admin.common.findings import DIFFERS, EDITED, KEPT, LEFTOVER, REFUSED, WAITING
 from admin.reconciler.loop import Loop
 
 PREFIX = "rabbitmq_reconciler"
@@ -91,8 +91,8 @@ def metrics(loop: Loop) -> Iterator[str]:
     )
     yield from _metric(
         "unmanaged",
-        "Leftovers, edited policies, and settings that can't be changed.",
-        {f'{{reason="{code}"}}': codes.count(code) for code in (LEFTOVER, DIFFERS, EDITED)},
+        "Leftovers, kept bindings, edited policies, and settings that can't be changed.",
+        {f'{{reason="{code}"}}': codes.count(code) for code in (LEFTOVER, KEPT, DIFFERS, EDITED)},
     )
     yield from _metric("paused", "1 while it is paused.", {"": int(loop.status.is_paused)})
     yield from _metric("changes_total", "Changes applied.", {"": loop.reconciler.applied})
@@ -111,6 +111,10 @@ def metrics(loop: Loop) -> Iterator[str]:
         for queue in loop.reconciler.stuck
     }
     yield from _metric("stuck_messages", "Dead letters that can't leave their queue.", stuck)
+
+    forgotten = {_labels(queue): queue.get("messages", 0) for queue in loop.reconciler.forgotten}
+    description = "Messages in a queue that left the values, but is still bound."
+    yield from _metric("forgotten_messages", description, forgotten)
 
     # A stream counts every message that it keeps as ready, which would look like a backlog.
     queues = [queue for queue in loop.reconciler.queues if queue.get("type") != "stream"]

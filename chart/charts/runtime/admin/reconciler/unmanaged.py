@@ -4,11 +4,20 @@ import json
 import shlex
 from collections.abc import Iterator, Mapping
 
-from admin.common.definitions import Key, index, of_kind
-from admin.common.findings import DIFFERS, EDITED, LEFTOVER, REPLACE_QUEUE, Finding
+from admin.common.definitions import Body, Key, destination_of, index, of_kind
+from admin.common.findings import (
+    DIFFERS,
+    EDITED,
+    KEPT,
+    LEFTOVER,
+    REPLACE_QUEUE,
+    Finding,
+    list_briefly,
+)
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
+from admin.topology.marks import stating_value
 from admin.topology.objects import main_queue
 from admin.topology.plan import Difference, Edit, Plan
 
@@ -21,15 +30,40 @@ Counts = Mapping[Key, int | None]
 def unmanaged_findings(
     api: Management, plan: Plan, actual: Actual, release: Release
 ) -> Iterator[Finding]:
-    """Yield a finding for each leftover, difference and edit."""
+    """Yield a finding for each kept binding, leftover, difference and edit."""
     yield from plan.notices
-    if plan.leftovers:
+
+    kept: dict[Key, list[Body]] = {}
+    for binding in plan.kept_bindings:
+        kept.setdefault(destination_of(binding), []).append(binding)
+    for key, bindings in sorted(kept.items()):
+        yield _kept_finding(key, bindings, plan.leftovers, release)
+
+    # The finding for a bound leftover already covers its dead-letter and delay queues.
+    bound = {main_queue(key) for key in kept if key in plan.leftovers}
+    if leftovers := [key for key in plan.leftovers if main_queue(key) not in bound]:
         counts = _count_messages(api, actual, release)
-        yield from _leftover_findings(plan.leftovers, counts, release)
+        yield from _leftover_findings(leftovers, counts, release)
+
     for difference in plan.differences:
         yield _difference_finding(difference, release)
     for edit in plan.edits:
         yield _edit_finding(edit, release)
+
+
+def _kept_finding(
+    key: Key, bindings: list[Body], leftovers: list[Key], release: Release
+) -> Finding:
+    sources = list_briefly(sorted({binding["source"] for binding in bindings}))
+    values = " and ".join(sorted(set(map(stating_value, bindings))))
+    message = f"its bindings to {sources} left the values, but still bring it messages"
+    step = f"If a values file is missing, upgrade again with it. To unbind, set {values} to {{}}"
+
+    if key in leftovers:
+        message = f"no longer in the values, but still bound to {sources}, so it keeps filling"
+        queues = [queue for queue in leftovers if main_queue(queue) == main_queue(key)]
+        step += f". To delete the queue with its messages: {delete_command(queues, release)}"
+    return Finding("warning", KEPT, str(key), message, step)
 
 
 def _count_messages(api: Management, actual: Actual, release: Release) -> Counts:

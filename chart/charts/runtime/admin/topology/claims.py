@@ -15,8 +15,8 @@ from admin.common.definitions import (
     Body,
     Key,
     applies,
+    destination_of,
     escape,
-    key_of,
     of_kind,
     queue_type,
 )
@@ -38,6 +38,8 @@ class OwnedState:
     """The policies that an earlier owner made for a queue that is now this release's."""
     unrouted: list[Key] = field(default_factory=list)
     """The release's dead-letter exchanges that nothing uses, and that would mislead its workers."""
+    unstated: set[Key] = field(default_factory=set)
+    """The release's bindings that left the values, but that no value replaces."""
     consumed: list[Key] = field(default_factory=list)
     """The queues of the release's consumers, owned or not."""
     needed_by_others: set[Key] = field(default_factory=set)
@@ -60,6 +62,8 @@ class _OwnershipResolver:
         self._owners = marks.find_queue_owners(actual.objects)
         self._claimants = marks.find_claimants(actual.objects)
         self._successors = marks.find_claimants(actual.objects, marks.SUCCESSOR)
+        bindings = of_kind(desired.objects, "binding")
+        self._wanted_routes = {marks.route_of(binding) for _, binding in bindings}
         self._state = OwnedState(dict(desired.objects))
         self._own_queues: set[Key] = set()
         self._not_to_bind: set[Key] = set()
@@ -69,6 +73,7 @@ class _OwnershipResolver:
             self._resolve_group(group)
 
         self._drop_unwanted_bindings()
+        self._keep_unstated_bindings()
         self._supersede_policies()
         self._find_queues_that_others_need()
         self._report_foreign_bindings()
@@ -211,20 +216,50 @@ class _OwnershipResolver:
     def _drop_unwanted_bindings(self) -> None:
         """Drop new bindings to skipped queues, and duplicates on plugin (x-*) exchanges."""
         objects = self._actual.objects
-        routes = {self._marked_key(binding) for _, binding in of_kind(objects, "binding")}
+        routes = {marks.route_of(binding) for _, binding in of_kind(objects, "binding")}
 
         for key, binding in of_kind(self._desired.objects, "binding"):
             source = objects.get(Key("exchange", key.vhost, binding["source"]), {})
             # A consistent-hash exchange stops routing to a queue as soon as either of two equal
             # bindings is deleted.
-            is_harmful_duplicate = key in routes and source.get("type", "").startswith("x-")
-            is_unwanted = is_harmful_duplicate or _destination(binding) in self._not_to_bind
+            is_duplicate = marks.route_of(binding) in routes
+            is_harmful_duplicate = is_duplicate and source.get("type", "").startswith("x-")
+            is_unwanted = is_harmful_duplicate or destination_of(binding) in self._not_to_bind
             if is_unwanted and key not in objects:
                 del self._state.objects[key]
 
-    def _marked_key(self, binding: Body) -> Key:
-        """Return the key that a binding would have with this release's mark."""
-        return key_of("binding", marks.mark("binding", binding, self._owner))
+    def _keep_unstated_bindings(self) -> None:
+        """Keep the bindings whose value is absent, because that is how a forgotten file looks."""
+        found = of_kind(self._actual.objects, "binding")
+        own = {key: binding for key, binding in found if key in self._actual.owned}
+
+        # If another value takes over one of a list's routing keys, that value replaces the whole
+        # list. This is how an app's bindings get from `queues` to `appBindings`, and back.
+        wanted = of_kind(self._desired.objects, "binding")
+        new_routes = {marks.route_of(binding) for key, binding in wanted if key not in own}
+        moved_lists = {
+            _list_of(each) for each in own.values() if marks.route_of(each) in new_routes
+        }
+
+        for key, binding in own.items():
+            source, destination = binding["source"], destination_of(binding)
+            is_for_dead_letters = source == destination.name and source.endswith(".dead")
+            if is_for_dead_letters or marks.is_claim(binding) or self._has_moved(destination):
+                continue
+
+            is_stated = marks.stating_value(binding) in self._desired.stated_bindings
+            is_duplicate = marks.route_of(binding) in self._wanted_routes
+            if not (is_stated or is_duplicate or _list_of(binding) in moved_lists):
+                self._state.unstated.add(key)
+
+    def _has_moved(self, queue: Key) -> bool:
+        """Return whether another release has taken over a queue, or is about to."""
+        own_claim, _ = marks.claim(queue, self._owner, marks.SUCCESSOR)
+        if queue.kind != "queue" or queue in self._own_queues or own_claim in self._state.objects:
+            return False
+
+        has_other_owner = self._owners.get(queue, "") not in ("", self._owner)
+        return has_other_owner or bool(self._successors_of(queue))
 
     def _supersede_policies(self) -> None:
         for key, queue, owner in marks.find_queue_policies(self._actual.objects):
@@ -266,7 +301,7 @@ class _OwnershipResolver:
         The queue's earlier owner may have been uninstalled, which leaves its bindings behind.
         """
         for key, binding in of_kind(self._actual.objects, "binding"):
-            queue = _destination(binding)
+            queue = destination_of(binding)
             if (
                 queue not in self._own_queues
                 or key in self._actual.owned
@@ -278,7 +313,7 @@ class _OwnershipResolver:
             if not isinstance(owner, str) or owner in self._successors_of(queue):
                 continue
 
-            if self._marked_key(binding) not in self._desired.objects:
+            if marks.route_of(binding) not in self._wanted_routes:
                 message = f"it is not in the values, and belongs to {marks.describe_owner(owner)}"
                 step = "If that release is gone, delete the binding in the management UI."
                 self._state.notices.append(Finding("warning", FOREIGN, str(key), message, step))
@@ -354,5 +389,6 @@ class _OwnershipResolver:
         return f"it belongs to {marks.describe_owner(owner)}"
 
 
-def _destination(binding: Body) -> Key:
-    return Key(binding["destination_type"], binding["vhost"], binding["destination"])
+def _list_of(binding: Body) -> tuple[str, Key, str]:
+    """Identify the list of routing keys that a binding comes from. Helm never merges two lists."""
+    return marks.stating_value(binding), destination_of(binding), binding["source"]

@@ -28,6 +28,8 @@ class Desired:
     """The policies from the value `policies`. Every other policy belongs to one queue."""
     policy_priority: int = 0
     """The priority of a queue's policy, unless it has to outrank an entry."""
+    stated_bindings: set[str] = field(default_factory=set)
+    """The paths of the values that list bindings, or are empty. Other bindings stay as they are."""
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
     findings: list[Finding] = field(default_factory=list)
@@ -70,6 +72,7 @@ def _build_desired(values: Body, owner: str) -> Desired:
     topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
 
     desired = Desired(owner=owner, queue_groups=list(find_queue_groups(values)))
+    desired.stated_bindings = set(values["statedBindings"])
     desired.policy_priority = values["policyPriority"]
     for entry in values["policies"]:
         name = marks.mark("policy", entry, owner)["name"]

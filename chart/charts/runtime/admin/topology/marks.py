@@ -1,6 +1,6 @@
 """Ownership marks, by which a release recognizes its objects on a broker that others use too.
 
-    binding    the argument x-owner: OWNER
+    binding    the argument x-owner: OWNER; the chart adds x-app: APP to one from `appBindings`
     policy     the name OWNER:NAME; on the broker, the policy's limits follow (policies.py)
     user       the tag owner:OWNER:ROLE
     queue      a binding from the exchange owner:OWNER, which is its claim;
@@ -29,7 +29,7 @@ from admin.topology.objects import delay_target
 
 OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
 PREFIX = "owner:"
-OWNER = "x-owner"
+OWNER, APP = "x-owner", "x-app"
 HOLDER, SUCCESSOR = "claim", "next"
 """The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 
@@ -60,6 +60,20 @@ def unmark(kind: str, body: Body, owner: str) -> Body:
         del arguments[name]
         return {**body, "arguments": arguments}
     return body
+
+
+def route_of(binding: Body) -> Key:
+    """Return a key that is equal for bindings that differ only in their marks."""
+    arguments = (binding.get("arguments") or {}).items()
+    unmarked = {name: value for name, value in arguments if name not in (OWNER, APP)}
+    return key_of("binding", {**binding, "arguments": unmarked})
+
+
+def stating_value(binding: Body) -> str:
+    """Return the path of the value that lists one of the release's bindings."""
+    if APP in binding["arguments"]:
+        return f"appBindings.{binding['arguments'][APP]}"
+    return f"{binding['destination_type']}s.{binding['destination']}.bindings"
 
 
 def role_of(user: Body, owner: str) -> str:

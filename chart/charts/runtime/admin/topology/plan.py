@@ -102,6 +102,8 @@ class Plan:
     """In order: add first, revoke last."""
     leftovers: list[Key]
     """Queues and virtual hosts that left the values, but may hold messages."""
+    kept_bindings: list[Body]
+    """Bindings that left the values, but still route messages."""
     differences: list[Difference]
     edits: list[Edit]
     conflicts: dict[Key, Finding]
@@ -143,6 +145,8 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
 
     disownings = list(_disownings(obsolete, replacements, actual))
     obsolete = [key for key in obsolete if key not in replacements]
+    kept = [key for key in obsolete if key in owned.unstated]
+    obsolete = [key for key in obsolete if key not in owned.unstated]
     own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
     additions = [*_additions(targets | own_permissions, actual.objects), *disownings]
     deletions = list(_deletions([*obsolete, *owned.superseded], actual))
@@ -160,6 +164,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     return Plan(
         changes=changes,
         leftovers=sorted(leftovers - owned.needed_by_others),
+        kept_bindings=[actual.objects[key] for key in kept],
         differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=owned.conflicts,
