@@ -17,6 +17,7 @@ from tests.cluster.support.releases import (
     GENTLE_RATE,
     count_ready_pods,
     loses_nothing,
+    rabbitmqctl,
     wait_for,
     worker_image_values,
 )
@@ -31,6 +32,17 @@ BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}
 ADD_TLS = {"enabled": True, "interNode": False, "plainListeners": True}
 CERTIFICATE_LIFE = timedelta(days=365)
 BROKER = "demo-rabbitmq-workers-broker"
+SEND_20_EVENTS = """
+import os
+from admin.common.login import connect
+from admin.common.settings import Settings
+
+settings = Settings.from_environment(os.environ)
+api = connect(settings, settings.release())
+event = dict(routing_key="order.placed", payload="", payload_encoding="string", properties={})
+for _ in range(20):
+    api.request("POST", "exchanges/%2F/events/publish", event)
+"""
 
 
 @contextmanager
@@ -149,6 +161,42 @@ def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credenti
         print(f"\nthe upgrade: {app.wait_until_healthy()}")
         app.client.doctor()
         assert app.secrets().items() >= live.items()
+
+
+def test_forgotten_values_under_argo_cd_keep_their_bindings(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    def send_and_expect(**counts: int) -> None:
+        assert app.client.in_reconciler("-c", SEND_20_EVENTS) == (0, "")
+        rows = {f"{queue}\t{count}" for queue, count in counts.items()}
+        command = ("list_queues", "name", "messages")
+        wait_for(lambda: rows <= set(rabbitmqctl(Watch(app.reader.target), *command).splitlines()))
+
+    bound = {"events": ["order.*"]}
+    with application(cluster, "argo-forgotten", tmp_path) as app:
+        app.commit({"producer": {"enabled": False}, "consumer": {"enabled": False}})
+        app.follow_section("Create the Secrets")
+        app.commit(
+            {
+                "exchanges": {"events": {"type": "topic"}},
+                "queues": {"orders": {"bindings": bound}, "mails": {}},
+                "appBindings": {"shop-app": {"mails": bound}},
+            }
+        )
+        everything = app.values
+        app.apply()
+        app.wait_until_healthy()
+        send_and_expect(orders=20, mails=20)
+
+        app.revert()
+        app.wait_until_healthy()
+        send_and_expect(orders=40, mails=40)
+        findings = app.client.in_reconciler("-m", "admin", "doctor")[1]
+        assert findings.count("still bound to events") == 2, findings
+
+        app.commit({**everything, "appBindings": {"shop-app": {"orders": bound}}})
+        app.wait_until_healthy()
+        send_and_expect(orders=60, mails=40)
 
 
 def test_sync_without_hooks_under_argo_cd_succeeds_despite_a_full_quota(

@@ -35,7 +35,7 @@ from rabbitmq_workers import App
 app = App()
 
 
-@app.consumer("hello", exchange="events", routing_key="order.*", single_active_consumer={single})
+@app.consumer("{queue}", exchange="events", routing_key="order.*", single_active_consumer={single})
 def book(order: int) -> None:
     print(f"booked order {{order}}.", flush=True)
 """
@@ -63,9 +63,11 @@ class Shop:
         image = worker_image_values(user.target.cluster)
         self.upgrade = f"helm upgrade --install own ./chart -f {image} -f - --wait --timeout 10m"
 
-    def deploy(self, options: str, *, single: bool = False, code: int = 0) -> str:
+    def deploy(
+        self, options: str, *, single: bool = False, queue: str = "hello", code: int = 0
+    ) -> str:
         (self.user.folder / "app").mkdir(exist_ok=True)
-        (self.user.folder / "app/shop.py").write_text(APP.format(single=single))
+        (self.user.folder / "app/shop.py").write_text(APP.format(single=single, queue=queue))
         values = "(cd app && workers values shop:app)"
         return self.user.run(f"{values} | {self.upgrade} {options}", code)
 
@@ -160,6 +162,33 @@ def test_existing_secrets_are_left_only_on_purpose(shop: Shop) -> None:
     shop.send_orders()
     wait_for(lambda: {int(number) for _, number in shop.booked()} == set(range(shop.sent)))
     print(f"{shop.sent} orders confirmed and booked")
+
+
+def test_forgotten_second_file_keeps_its_bindings_and_moved_ones_deliver_once(shop: Shop) -> None:
+    def send_and_expect(**batches: int) -> None:
+        shop.send_orders()
+        expected = {queue: str(count * BATCH) for queue, count in batches.items()}
+        wait_for(lambda: shop.list_queues("messages").items() >= expected.items())
+
+    (shop.user.folder / "second.yaml").write_text("queues: {test: {bindings: {events: [order.*]}}}")
+    shop.deploy(f"{STOPPED} -f second.yaml")
+    send_and_expect(hello=1, test=1)
+
+    output = shop.deploy(STOPPED)
+    print(output)
+    assert "set queues.test.bindings to {}" in output
+    send_and_expect(hello=2, test=2)
+
+    shop.deploy(f"{STOPPED} -f second.yaml", queue="moved")
+    send_and_expect(hello=2, moved=1, test=3)
+
+    shop.user.run("helm rollback own 1 --wait")
+    send_and_expect(hello=3, moved=1, test=4)
+
+    renaming = section(read_page("guides/chart/queues.md"), "Rename a queue")
+    (unbind,) = (code for code in inline_code(renaming) if code.startswith("--set"))
+    shop.user.run(f"helm upgrade own ./chart --reset-then-reuse-values --wait {unbind}")
+    send_and_expect(hello=4, moved=1, test=4, orders=1)
 
 
 def test_make_up_goes_back_to_the_samples(
