@@ -1,4 +1,4 @@
-"""`make drills`: after an upgrade from 0.6.0, an alarm loses no message of a client's queue."""
+"""`make drills`: a client's queue loses no message in an alarm, or on an external broker."""
 
 import re
 from collections import Counter
@@ -44,6 +44,21 @@ for queue in sys.argv[2:]:
     for order in range(int(sys.argv[1])):
         channel.basic_publish("", queue, str(order))
 """
+EXTERNAL = f"""
+broker: {{ enabled: false }}
+externalBroker:
+  existingSecret: &login {FULLNAME}-broker-user-service
+  secretKeys: {{ url: connection_string }}
+  management: {{ existingSecret: *login }}
+"""
+PLATFORM = """
+producer: { enabled: false }
+consumer: { enabled: false }
+users:
+  service:
+    tags: [policymaker]
+    permissions: { /: { configure: .*, write: .*, read: .* } }
+"""
 QUEUES = ("owned", "orders", "unadopted")
 COUNT = 20
 
@@ -51,6 +66,9 @@ COUNT = 20
 @pytest.fixture
 def user(cluster, tmp_path):
     user = reader(cluster, "client-queue", tmp_path)
+    (user.folder / "client.py").write_text(CLIENT)
+    (user.folder / "app").mkdir()
+    (user.folder / "app/shop.py").write_text(APP)
     yield replace(user, target=Target(cluster, "client-queue", "own"))
     delete_namespace(user.target)
 
@@ -62,9 +80,6 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     old_image = old_worker_image(old)
     cluster.load([old_python_image(old), old_image])
     (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))
-    (user.folder / "client.py").write_text(CLIENT)
-    (user.folder / "app").mkdir()
-    (user.folder / "app/shop.py").write_text(APP)
     user.run(f"(cd app && {old}/.venv/bin/workers values shop:app) > app.yaml")
 
     upgrade(user, "old/chart -f old-image.yaml --set consumer.enabled=false,producer.enabled=false")
@@ -84,6 +99,29 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
         rabbitmqctl(user, f"purge_queue {queue}.dead")
     upgrade(user, f"./chart -f old-image.yaml {app}")
     assert reject_during_an_alarm(user) == {}
+    wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
+
+
+def test_worker_on_an_external_broker_loses_nothing_if_it_starts_before_the_reconciler(user):
+    (user.folder / "platform.yaml").write_text(PLATFORM)
+    (user.folder / "external.yaml").write_text(EXTERNAL)
+    user.run("(cd app && workers values shop:app) > app.yaml")
+    upgrade(user, "./chart -f platform.yaml")
+    run_client(user, COUNT, "orders", "unadopted")
+
+    image = worker_image_values(user.target.cluster)
+    service = (
+        f"helm upgrade --install service ./chart -f {image} -f app.yaml -f external.yaml"
+        " --set queues.unadopted.adopt=false"
+    )
+    user.run(f"{service} --no-hooks --set reconciler.nodeSelector.node=none")
+    logs = "kubectl logs deployment/service-rabbitmq-workers-consumer || true"
+    wait_for(lambda: user.run(logs).count('"event": "kept"') >= COUNT)
+    assert '"reason": "no_queue"' in user.run(logs)
+
+    user.run(f"{service} --wait --timeout 10m")
+    user.run("helm test service")
+    run_client(user, COUNT, "owned")
     wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
 
 
