@@ -1,243 +1,124 @@
-"""Finds where a task would get another value than its sender passed.
+"""Finds where a handler would get another value than its sender passed.
 
-A plain value is input for its annotation, which may convert it: a tuple to a list, a dict to a
-model, "7" to 7. A model or a dataclass is already complete, so its fields must arrive as they are.
+1. A value whose type its annotation allows arrives as that type, and `Any` allows every type. Other
+   values are input, which the annotation converts: a dict to a model, "7" to 7.
+2. Every field and every key arrives.
+3. A model's validators and serializers may change a value, if a second trip through JSON changes
+   nothing more. The order of a list doesn't count.
+
+Validators run only on what was read from JSON, and so never on the sender's objects.
 """
 
 from collections import deque
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, fields, is_dataclass, replace
-from functools import cached_property, lru_cache, partial
+from dataclasses import MISSING, fields, is_dataclass
+from functools import cache, lru_cache, partial
 from math import isfinite
 from pathlib import PurePath
-from types import NoneType
-from typing import Any, get_args, get_origin
+from typing import Any
 
-from pydantic import BaseModel, RootModel, TypeAdapter
+from pydantic import BaseModel, RootModel
 from pydantic_core import to_json
 
-from rabbitmq_workers.payloads import is_record
-from rabbitmq_workers.type_hints import EXTRA_ITEMS, find_fields, find_members, split_generic
+from rabbitmq_workers.type_hints import KEYS, Shape, find_read_keys
 
 ARRAYS = (list, tuple, set, frozenset, deque)
 PLAIN = (str, dict, *ARRAYS)
-ABSENT = object()
+ANYTHING = Shape(Any)
 
+UNTYPED = (
+    "would arrive as {1} instead of {0}, because its annotation doesn't name its type. Name the"
+    " type, as in dict[str, {0}], a TypedDict or a model, or convert the value before you send it."
+)
 AMBIGUOUS = (
-    "JSON doesn't say which member of the union it is. Narrow the annotation, or give a union of"
-    " models a discriminator."
+    "would arrive as {1} instead of {0}. JSON doesn't say which member of the union it is. Narrow"
+    " the annotation, or give a union of models a discriminator."
 )
 CHANGED = (
-    "The field must read back the JSON that it writes. Look for an alias that works only one way,"
-    " for exclude=True, and for a validator or a serializer that changes the value."
+    "would arrive with another value. The field must read back the JSON that it writes. Look for an"
+    " alias that works only one way, for exclude=True, and for a validator that converts the value."
 )
 NOT_FINITE = (
-    "Pydantic writes infinity and NaN as null. Pass None, or set ser_json_inf_nan='constants' in"
-    " the model's config."
+    "would arrive with another value. Pydantic writes infinity and NaN as null. Pass None, or set"
+    " ser_json_inf_nan='constants' in the model's config."
 )
+LOST_FIELD = (
+    "wouldn't arrive, because the handler would get a {1} instead of a {0}. Pass a {1}, or name"
+    " your class in the annotation."
+)
+LOST_KEY = (
+    "wouldn't arrive as it is. Use only str keys, or annotate the keys, as in dict[{0}, str]. A"
+    " TypedDict must list every key."
+)
+USED_UP = "is an iterator, whose items could lose their types unnoticed. Pass a list instead."
+
+INPUT, IN_MODEL, SECOND_TRIP = range(3)
+"""The stages of a comparison. Only in the last is every change of a value wrong."""
 
 
-@dataclass
-class Place:
-    """Where a value is among a task's arguments."""
+class DifferenceError(Exception):
+    """A value would arrive changed. Each container adds to the path on the way out."""
 
-    path: str
-    annotations: list[Any]
-    """The annotations that may apply here. There are several inside a union of containers."""
-    is_complete: bool = False
-    """True inside a model or a dataclass, whose validators have already run."""
-
-    @cached_property
-    def members(self) -> list[Any]:
-        """The types that the annotations allow, besides None."""
-        return [
-            member.hint
-            for each in self.annotations
-            for member in find_members(each)
-            if member.hint is not NoneType
-        ]
-
-    def enter(self, key: object) -> Place:
-        """Return the place of a field, of a dict's value, or of the item with this index."""
-        annotations = [_annotation_at(member, key) for member in self.members]
-        return Place(f"{self.path}.{key}", annotations, self.is_complete)
+    def __init__(self, problem: str, *path: object, subject: str = "") -> None:
+        self.subject, self.path, self.problem = subject, deque(path), problem
 
 
-def find_difference(name: str, annotation: Any, sent: object, received: object) -> str | None:
-    """Describe the first change to an argument, and its cure. It quotes no value, but dict keys."""
-    if _are_equal(sent, received):
-        return None
-    return next(_compare(Place(name, [annotation]), sent, received), None)
-
-
-def _compare(place: Place, sent: Any, received: Any) -> Iterator[str]:
-    if _are_equal(sent, received) or isinstance(sent, Iterator):  # Writing has used it up.
-        return
-
-    difference = next(_compare_by_kind(place, sent, received), None)
-    if difference and not _is_tidied(place, sent, received):
-        yield difference
-
-
-def _compare_by_kind(place: Place, sent: Any, received: Any) -> Iterator[str]:
-    if _is_other_member(place, sent, received):
-        kinds = f"{type(received).__name__} instead of {type(sent).__name__}"
-        yield f"{place.path} would arrive as {kinds}. {AMBIGUOUS}"
-    elif isinstance(sent, RootModel):
-        root = received.root if isinstance(received, RootModel) else received
-        yield from _compare(replace(place.enter("root"), is_complete=True), sent.root, root)
-    elif isinstance(received, RootModel):
-        yield from _compare(place.enter("root"), sent, received.root)
-    elif _is_instance(sent) and _is_instance(received):
-        yield from _compare_fields(place, sent, received)
-    elif _has_fields(sent) and _has_fields(received):
-        yield from _compare_entries(place, sent, received)
-    elif isinstance(sent, ARRAYS) and isinstance(received, set | frozenset):
-        yield from _compare_unordered(place, sent, received)
-    elif isinstance(sent, ARRAYS) and isinstance(received, ARRAYS) and len(sent) == len(received):
-        yield from _compare_items(place, list(sent), list(received))
-    elif received is None and isinstance(sent, float) and not isfinite(sent):
-        yield f"{place.path} would arrive with another value. {NOT_FINITE}"
-    elif place.is_complete and _text(sent) != _text(received):
-        yield f"{place.path} would arrive with another value. {CHANGED}"
-
-
-def _compare_fields(place: Place, sent: object, received: object) -> Iterator[str]:
-    """Compare two models or dataclasses. Their classes may differ if every field arrives."""
-    inside = Place(place.path, _find_variants(place, type(received)), is_complete=True)
-    arrived = _fields(received)
-
-    for name, value in _fields(sent).items():
-        if name not in arrived:
-            kind = type(received).__name__
-            yield (
-                f"{place.path}.{name} wouldn't arrive, because the task would get a {kind} instead"
-                f" of a {type(sent).__name__}. Pass a {kind}, or name your class in the annotation."
-            )
-        elif not _are_equal(value, arrived[name]):
-            yield from _compare(inside.enter(name), value, arrived[name])
-
-
-def _find_variants(place: Place, record: type) -> list[Any]:
-    """Return a generic class as the annotation has it: with arguments, and maybe several times."""
-    if not hasattr(record, "__parameters__"):
-        return [record]
-
-    generic, _ = split_generic(record)
-    return [member for member in place.members if split_generic(member)[0] is generic] or [record]
-
-
-def _compare_entries(place: Place, sent: object, received: object) -> Iterator[str]:
-    """Compare a dict with a dict, or with a model or a dataclass."""
-    given, arrived = _fields(sent), _fields(received)
-    if _is_instance(sent):
-        place = replace(place, is_complete=False)  # Its serializers decide what the dict holds.
-
-    for key in given:
-        if key in arrived and not _are_equal(given[key], arrived[key]):
-            inside = place.enter(key)
-            if isinstance(received, BaseModel) and key not in received.model_fields_set:
-                inside = replace(inside, is_complete=True)  # The model reads only the key's alias.
-            yield from _compare(inside, given[key], arrived[key])
-
-    if _is_instance(sent) or _is_instance(received):
-        return  # A dict has a model's aliases, and a model ignores unknown keys as in Model(**it).
-
-    # Keys that were converted keep their order.
-    new_keys = (key for key in arrived if key not in given)
-    for key in (key for key in given if key not in arrived):
-        new_key = next(new_keys, ABSENT)
-        if new_key is ABSENT or _has_become_text(key, new_key):
-            yield (
-                f"The key {key!r} of {place.path} wouldn't arrive as it is. Use only str keys, or"
-                " annotate the keys, as in dict[int, str]. A TypedDict must list every key."
-            )
-        else:
-            yield from _compare(
-                Place(f"A key of {place.path}", [], place.is_complete), key, new_key
-            )
-            yield from _compare(place.enter(key), given[key], arrived[new_key])
-
-
-def _compare_items(place: Place, sent: list[object], received: list[object]) -> Iterator[str]:
-    if not _are_equal(sent, received):
-        for index, pair in enumerate(zip(sent, received, strict=True)):
-            yield from _compare(place.enter(index), *pair)
-
-
-def _compare_unordered(place: Place, sent: Collection[Any], received: Any) -> Iterator[str]:
-    """Look for each item in a set. To avoid trying all pairs, try an item with equal JSON first."""
-    with suppress(TypeError):  # An item may be unhashable, such as a dict for a frozen model.
-        sent = [item for item in sent if item not in received]
-    if not sent:
-        return
-
-    by_text = {_text(item): item for item in received}
-    inside = replace(place.enter(0), path=f"{place.path}.*")
-
-    def differ(item: object, other: object) -> bool:
-        return any(_compare(inside, item, other))
-
-    for item in sent:
-        likeliest = by_text.get(_text(item), next(iter(received), None))
-        if differ(item, likeliest) and all(differ(item, other) for other in received):
-            yield from _compare(inside, item, likeliest)
-
-
-def _is_tidied(place: Place, sent: object, received: object) -> bool:
-    """Return True if validators turn the sent value into the received one, and then leave it alone.
-
-    Nothing has validated a default, a dataclass's field, or a value that was assigned to a model.
-    Unlike a conversion, tidying changes nothing the second time.
-    """
-    if isinstance(sent, BaseModel) and type(sent) is type(received):
-        return _settles(partial(_validate_fields, type(sent)), _fields(sent), _fields(received))
-
-    # Validating a bare container would lose the same keys as the worker, and so hide that loss.
-    is_container = _has_fields(sent) or isinstance(sent, ARRAYS)
-    return any(
-        _settles(partial(_validate, annotation), sent, received)
-        for annotation in place.annotations
-        if not is_container or _has_validator(annotation)
-    )
-
-
-def _settles(validate: Callable[[Any], object], sent: object, received: object) -> bool:
+def find_difference(name: str, shape: Shape, sent: object, received: object) -> str | None:
+    """Describe the first change to a value, and its cure. It quotes no value, but dict keys."""
     try:
-        return bool(validate(sent) == received == validate(received))
-    except Exception:  # A user's validator can raise anything.
-        return False
+        _compare_at(name, shape, sent, received, INPUT)
+    except DifferenceError as error:
+        return f"{error.subject}{'.'.join(map(str, error.path))} {error.problem}"
+    return None
 
 
-def _validate(annotation: Any, value: object) -> object:
-    return _adapter(annotation).validate_python(value)
+def _compare_at(key: object, shape: Shape, sent: object, received: object, stage: int) -> None:
+    try:
+        if not _are_equal(sent, received):
+            _compare(shape, sent, received, stage)
+    except DifferenceError as error:
+        error.path.appendleft(key)
+        raise
 
 
-def _validate_fields(model: type[BaseModel], values: Mapping[str, Any]) -> Mapping[str, Any] | None:
-    """Return the fields of a new model with these values, or None if it ignores one of them."""
-    aliases = {name: field.alias for name, field in model.model_fields.items()}
-    new = model.model_validate({aliases.get(name) or name: values[name] for name in values})
-    return _fields(new) if new.model_fields_set.issuperset(values) else None
+def _compare(shape: Shape, sent: Any, received: Any, stage: int) -> None:
+    if type(sent) is not type(received):
+        _check_type(shape, sent, received)
+    if type(sent) is str and stage != SECOND_TRIP:
+        return
+
+    shape = shape.narrow(received)
+    if _is_root_model(received) and not _is_root_model(sent):
+        _compare_at("root", shape.enter("root"), sent, received.root, stage)
+    elif _has_fields(received) and _is_root_model(sent) == _is_root_model(received):
+        _compare_fields(shape, sent, received, stage)
+    elif _has_fields(sent):
+        _compare(shape, ANYTHING.adapter.dump_python(sent, by_alias=True), received, stage)
+    elif isinstance(sent, Mapping) and isinstance(received, Mapping):
+        _compare_entries(shape, sent, received, stage)
+    elif isinstance(sent, ARRAYS) and isinstance(received, (*ARRAYS, Iterator)):
+        _compare_items(shape, sent, received, stage)
+    elif isinstance(sent, Iterator) and shape.enter(0).is_untyped:
+        raise DifferenceError(USED_UP)
+    elif stage == SECOND_TRIP and not _look_alike(sent, received):
+        raise DifferenceError(CHANGED)
 
 
-def _has_validator(annotation: Any) -> bool:
-    return any(hasattr(each, "func") for each in getattr(annotation, "__metadata__", ()))
+def _check_type(shape: Shape, sent: Any, received: Any) -> None:
+    """Refuse a value that arrives as another type, although its annotation allows its own."""
+    if received is None and isinstance(sent, float) and not isfinite(sent):
+        raise DifferenceError(NOT_FINITE)
 
-
-def _is_other_member(place: Place, sent: object, received: object) -> bool:
-    """Return True if a union has the sent value's class, but has read the JSON as another."""
-    if type(sent) is type(received):
-        return False
-
-    classes = {get_origin(member) or member for member in place.members}
-    sent_as, arrived_as = (
-        next((each for each in type(value).__mro__ if each in classes), None)
-        for value in (sent, received)
-    )
-    if sent_as is None or arrived_as is None or sent_as is arrived_as:
-        return False
-    return not _is_other_form(sent, received)
+    if shape.is_untyped:
+        is_json = sent is None or isinstance(sent, str | int | float | list | Mapping)
+        if not (is_json or type(sent) is tuple):
+            raise DifferenceError(UNTYPED.format(type(sent).__name__, type(received).__name__))
+    elif len(shape.classes) > 1:
+        sent_as, arrived_as = shape.find_class(sent), shape.find_class(received)
+        is_other_member = sent_as and arrived_as and sent_as is not arrived_as
+        if is_other_member and not _is_other_form(sent, received):
+            raise DifferenceError(AMBIGUOUS.format(type(sent).__name__, type(received).__name__))
 
 
 def _is_other_form(sent: object, received: object) -> bool:
@@ -246,65 +127,180 @@ def _is_other_form(sent: object, received: object) -> bool:
         return True
     if isinstance(received, bytes):  # In `bytes | str`, the text may be the name of a file.
         return False
-    return type(sent) in PLAIN and _text(sent) == _text(received)
+    return type(sent) in PLAIN and _look_alike(sent, received)
 
 
-def _has_become_text(key: object, new_key: object) -> bool:
-    """Return True for a key such as 7, which JSON turns into text only because it is a key."""
-    return isinstance(new_key, str) and not to_json(key).startswith(b'"')
+def _compare_fields(shape: Shape, sent: Any, received: Any, stage: int) -> None:
+    """Compare a model, a dataclass or a dict with the model or dataclass that it has become."""
+    arrived, is_instance = _fields(received), _has_fields(sent)
+    given = _fields(sent) if is_instance else _find_given(sent, type(received), arrived)
+    if _are_equal(given, arrived):
+        return
+
+    inside = IN_MODEL if is_instance and stage == INPUT else stage
+    has_changed = False
+    for name, value in given.items():
+        if name not in arrived:
+            kinds = type(sent).__name__, type(received).__name__
+            raise DifferenceError(LOST_FIELD.format(*kinds), name)
+        if not _are_equal(value, arrived[name]):
+            has_changed = True
+            _compare_at(name, shape.enter(name), value, arrived[name], inside)
+            was_read = _was_read(shape, received, name, value, is_instance)
+            if not (was_read or _look_alike(value, arrived[name])):
+                raise DifferenceError(CHANGED, name)
+
+    if has_changed and inside != stage:
+        again = _send_through_json(shape, received)
+        if not _are_equal(received, again):
+            _compare(shape, received, again, SECOND_TRIP)
 
 
-def _annotation_at(container: Any, key: object) -> Any:
-    """Return the annotation of a container's field, value or item, or Any if it has none."""
-    kind = get_origin(container) or container
-    if is_record(kind):
-        hints = find_fields(container)
-        return hints[key] if key in hints else hints.get(EXTRA_ITEMS, Any)
+def _find_given(sent: object, record: Any, arrived: Mapping[str, Any]) -> Mapping[Any, Any]:
+    """Return the fields that a dict names. As in `Model(**sent)`, other keys are ignored."""
+    if not isinstance(sent, Mapping):
+        return {}
 
-    if isinstance(kind, type) and hasattr(kind, "_fields"):  # a NamedTuple
-        return dict(enumerate(find_fields(container).values())).get(key, Any)  # type: ignore[call-overload]
+    names = find_read_keys(record)
+    return {name: sent[key] for key in sent if (name := names.get(key, key)) in arrived}
 
-    arguments = [each for each in get_args(container) if each is not Ellipsis]
-    if kind is tuple and isinstance(key, int) and key < len(arguments):
-        return arguments[key]
-    return arguments[-1] if arguments else Any
+
+def _was_read(shape: Shape, record: Any, name: str, sent: object, is_instance: bool) -> bool:
+    """Return False for a field that got its default, because the body had no key for it."""
+    if isinstance(record, BaseModel):
+        # A validator that assigns to a field also marks that field as set.
+        is_one_way = is_instance and name in _find_one_way_fields(type(record))
+        return name in record.model_fields_set and not is_one_way
+
+    field = record.__dataclass_fields__[name]
+    field = field.default if hasattr(field.default, "default_factory") else field  # pydantic's
+    default = field.default if field.default_factory in (None, MISSING) else field.default_factory()
+    if not _are_equal(getattr(record, name), default):
+        return True
+    return _are_equal(_send_through_json(shape.enter(name), sent), default)
 
 
 @lru_cache(maxsize=1024)
-def _adapter(annotation: Any) -> TypeAdapter[Any]:
-    return TypeAdapter(annotation)
+def _find_one_way_fields(model: type[BaseModel]) -> set[str]:
+    """Return the fields that a model doesn't write under a key that it reads."""
+    return {
+        name
+        for name, field in model.model_fields.items()
+        if field.exclude or find_read_keys(model).get(field.serialization_alias or name) != name
+    }
+
+
+def _compare_entries(shape: Shape, sent: Any, received: Any, stage: int) -> None:
+    new_keys = (key for key in received if key not in sent)  # Converted keys keep their order.
+    for key, value in sent.items():
+        new_key = key if key in received else next(new_keys, MISSING)
+        if new_key is not key:
+            _compare_keys(shape.enter(KEYS), key, new_key, stage)
+        _compare_at(key, shape.enter(key), value, received[new_key], stage)
+
+
+def _compare_keys(shape: Shape, sent: object, received: object, stage: int) -> None:
+    # JSON turns a key such as 7 into text only because it is a key.
+    is_text = isinstance(received, str)
+    if received is MISSING or (is_text and (shape.is_untyped or not _text(sent).startswith('"'))):
+        problem = LOST_KEY.format(type(sent).__name__)
+        raise DifferenceError(problem, subject=f"The key {sent!r} of ")
+
+    try:
+        _compare(shape, sent, received, stage)
+    except DifferenceError as error:
+        raise DifferenceError(error.problem, subject="A key of ") from None
+
+
+def _compare_items(shape: Shape, sent: Any, received: Any, stage: int) -> None:
+    """Compare items in their order. A set or a validator may also have moved or dropped one."""
+    arrived: list[object] = []
+    with suppress(ValueError):  # Pydantic validates an Iterable only now.
+        arrived.extend(received)
+    if stage == SECOND_TRIP and len(sent) != len(arrived):
+        raise DifferenceError(CHANGED)
+    if not arrived or _are_equal(list(sent), arrived):
+        return
+
+    is_set, is_fixed = isinstance(received, set | frozenset), 0 in shape.fields
+    by_text = cache(lambda: {_text(each): each for each in arrived})
+    # An item keeps the characters of its JSON even if a list inside it is reordered too.
+    by_characters = cache(lambda: {str(sorted(text)): each for text, each in by_text().items()})
+    changed = cache(lambda: [by_text()[text] for text in by_text().keys() - map(_text, sent)])
+
+    for index, item in enumerate(sent):
+        inside, partner = shape.enter(index), arrived[min(index, len(arrived) - 1)]
+        if stage != INPUT and not is_fixed:
+            text = _text(item)
+            partner = by_text().get(text, by_characters().get(str(sorted(text)), partner))
+        try:
+            _compare_at("*" if is_set else index, inside, item, partner, stage)
+        except DifferenceError:
+            others = [by_text()[text]] if (text := _text(item)) in by_text() else changed()
+            was_dropped = not (others or is_set) and len(arrived) < len(sent)
+            untried = (other for other in others or arrived if other is not partner)
+            is_explained = was_dropped or any(_fits(inside, item, it, stage) for it in untried)
+            if is_fixed or not is_explained:
+                raise
+
+
+def _fits(shape: Shape, sent: object, received: object, stage: int) -> bool:
+    try:
+        _compare_at(None, shape, sent, received, stage)
+    except DifferenceError:
+        return False
+    return True
+
+
+def _send_through_json(shape: Shape, value: object) -> object:
+    try:
+        return shape.adapter.validate_json(to_json(value, by_alias=True))
+    except TypeError, ValueError:
+        raise DifferenceError(CHANGED) from None
 
 
 def _are_equal(sent: object, received: object) -> bool:
     try:
         return bool(sent == received)
-    except Exception:  # such as the ValueError of a NumPy array
-        return False
-
-
-def _is_instance(value: object) -> bool:
-    """Return True for an instance of a model or a dataclass."""
-    return isinstance(value, BaseModel) or is_dataclass(type(value))
+    except Exception:
+        # A NumPy array raises each time. An exception from a signal handler doesn't come again.
+        try:
+            bool(sent == received)
+        except Exception:
+            return False
+        raise
 
 
 def _has_fields(value: object) -> bool:
-    return isinstance(value, Mapping) or _is_instance(value)
+    """Return True for an instance of a model or a dataclass."""
+    return BaseModel in type(value).__mro__ or hasattr(value, "__dataclass_fields__")
 
 
-def _fields(value: Any) -> Mapping[Any, Any]:
-    """Return a dict itself, or the public fields of a model or a dataclass."""
-    if isinstance(value, Mapping):
-        return value
-    if isinstance(value, BaseModel):
-        own = {name: vars(value).get(name) for name in type(value).model_fields}
-        return own | (value.model_extra or {})
-    return {field.name: getattr(value, field.name, None) for field in fields(value)}
+def _is_root_model(value: object) -> bool:
+    return RootModel in type(value).__mro__  # Pydantic's metaclass makes isinstance() slow.
+
+
+def _fields(value: Any) -> Mapping[str, Any]:
+    """Return the public fields of a model or a dataclass."""
+    # A model's deprecated field would warn if it were read as an attribute.
+    read = vars(value).get if BaseModel in type(value).__mro__ else partial(getattr, value)
+    own = {name: read(name, None) for name in _field_names(value.__class__)}
+    return own | (getattr(value, "__pydantic_extra__", None) or {})
+
+
+@lru_cache(maxsize=1024)
+def _field_names(kind: Any) -> list[str]:
+    return [each.name for each in fields(kind)] if is_dataclass(kind) else list(kind.model_fields)
+
+
+def _look_alike(sent: object, received: object) -> bool:
+    """Return True if only quotes tell two values' JSON apart, as for 7 and "7"."""
+    return _text(sent).strip('"') == _text(received).strip('"')
 
 
 def _text(value: object) -> str:
-    """Return a value's JSON without quotes, which is the same for a date and for its string."""
     try:
         # Only a field's own serializer can write an unknown class, so such objects count as equal.
-        return to_json(value, fallback=lambda each: type(each).__name__).decode().strip('"')
+        return to_json(value, fallback=lambda each: type(each).__name__).decode()
     except ValueError:  # such as bytes that aren't UTF-8
         return repr(value)

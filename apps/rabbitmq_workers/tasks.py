@@ -3,7 +3,7 @@
 import inspect
 import sys
 from codecs import BOM_UTF8
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property, partial
 from inspect import Parameter
@@ -39,7 +39,7 @@ from rabbitmq_workers.message import Message, Properties
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.type_hints import type_name
+from rabbitmq_workers.type_hints import Shape, type_name
 
 SIMPLE_TYPES = (bool, int, float, str)
 """A task's parameter needs no annotation if its default has one of these types."""
@@ -77,6 +77,11 @@ class TaskSpec(HandlerSpec):
         """The type of each parameter that a message fills. Raises ConfigError."""
         parameters = self.sent.parameters
         return {name: _find_type(self.function, parameters[name]) for name in parameters}
+
+    @cached_property
+    def shapes(self) -> dict[str, Shape]:
+        """What each parameter's annotation allows. Raises ConfigError."""
+        return {name: Shape(annotation) for name, annotation in self.annotations.items()}
 
     @cached_property
     def sent(self) -> inspect.Signature:
@@ -165,6 +170,10 @@ class TaskSender[**Sent]:
             expected = ", ".join(self._spec.sent.parameters)
             raise TypeError(f"Can't send the task {name}({expected}): {error}.") from None
 
+        for parameter, sent in arguments.items():
+            if isinstance(sent, Iterator):  # Writing would use it up, and leave nothing to compare.
+                arguments[parameter] = list(sent)
+
         decode: Any = self._spec.decoder
         try:
             body = _encode_arguments(arguments)
@@ -173,8 +182,8 @@ class TaskSender[**Sent]:
             raise TypeError(f"Can't send the task {name!r}. {error}") from None
 
         for parameter, sent in arguments.items():
-            annotation = self._spec.annotations[parameter]
-            if difference := find_difference(parameter, annotation, sent, received[parameter]):
+            shape = self._spec.shapes[parameter]
+            if difference := find_difference(parameter, shape, sent, received[parameter]):
                 raise TypeError(f"Can't send the task {name!r}. {difference}")
         return body
 

@@ -1,10 +1,11 @@
 """Resolves annotations, so that an alias or a generic class behaves like what it stands for."""
 
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping
 from contextlib import suppress
-from functools import lru_cache
-from types import SimpleNamespace
+from dataclasses import is_dataclass
+from functools import cached_property, lru_cache
+from types import NoneType, SimpleNamespace
 from typing import (
     Annotated,
     Any,
@@ -23,12 +24,14 @@ from typing import (
     get_type_hints,
 )
 
-from pydantic import Discriminator
+from pydantic import Discriminator, TypeAdapter
 
 QUALIFIERS = (Final, NotRequired, ReadOnly, Required)
 """They say how a field may be used, and nothing about its values."""
 EXTRA_ITEMS = object()
 """The key in `find_fields` for the keys that a TypedDict doesn't list."""
+KEYS = object()
+"""The key in `Shape.enter` for a dict's keys themselves."""
 
 type Bindings = Mapping[TypeVar, Any]
 """The argument for each type parameter."""
@@ -41,6 +44,50 @@ class Member(NamedTuple):
     """The bare type, such as `Order` or `list[Order]`."""
     validated_as: Any
     """The type with its metadata. The members under one discriminator share their whole union."""
+
+
+class Shape:
+    """What an annotation allows at one place. The shapes inside it are worked out only once."""
+
+    def __init__(self, *hints: Any) -> None:
+        members = [member for hint in hints for member in find_members(hint)]
+        self._members = [member for member in members if member.hint is not NoneType]
+        self.classes = {get_origin(hint) or hint for hint, _ in self._members}
+        self.is_untyped = not self.classes.isdisjoint((Any, object, Hashable))
+        self._narrowed: dict[type, Shape] = {}
+        self._inner: dict[object, Shape] = {}
+
+    @cached_property
+    def adapter(self) -> TypeAdapter[Any]:
+        """Validates a value at this place."""
+        union: Any = Union[tuple(each.validated_as for each in self._members)]  # noqa: UP007
+        return TypeAdapter(union)
+
+    @cached_property
+    def fields(self) -> set[object]:
+        """The names and indexes that have an annotation of their own."""
+        return {key for hint, _ in self._members for key in _find_parts(hint)}
+
+    def find_class(self, value: object) -> type | None:
+        """Return the nearest of a value's classes that the annotation names."""
+        return next((each for each in type(value).__mro__ if each in self.classes), None)
+
+    def narrow(self, value: object) -> Shape:
+        """Return the members of the union that a validated value can have come from."""
+        kind = type(value)
+        if kind not in self._narrowed:
+            hints = [whole for hint, whole in self._members if _can_yield(hint, kind)]
+            self._narrowed[kind] = Shape(*hints or [kind])
+        return self._narrowed[kind]
+
+    def enter(self, key: object) -> Shape:
+        """Return the shape of a field, of a dict's value, or of the item with this index."""
+        if key not in self.fields:
+            key = EXTRA_ITEMS
+        if key not in self._inner:
+            parts = [_find_parts(hint) for hint, _ in self._members]
+            self._inner[key] = Shape(*(it.get(key, it.get(EXTRA_ITEMS, Any)) for it in parts))
+        return self._inner[key]
 
 
 def evaluate(annotation: Any, names: Mapping[str, Any], owner: object) -> Any:
@@ -124,6 +171,19 @@ def find_fields(hint: Any) -> dict[Any, Any]:
     return {name: expand(field, bindings) for name, field in fields.items()}
 
 
+@lru_cache(maxsize=1024)
+def find_read_keys(record: Any) -> dict[Any, str]:
+    """Return the field's name for each key that a pydantic class reads."""
+    config = getattr(record, "model_config", {})
+    by_name = config.get("validate_by_name") or config.get("populate_by_name")
+
+    names: dict[Any, str] = {}
+    for name, field in getattr(record, "__pydantic_fields__", {}).items():
+        keys = getattr(field.validation_alias, "choices", [field.validation_alias or name])
+        names |= {key: name for key in [*keys, by_name and name] if isinstance(key, str)}
+    return names
+
+
 def read_unbound(parameter: TypeVar) -> Any:
     """Return the type that pydantic validates for a type parameter that has no argument."""
     if parameter.has_default():
@@ -160,6 +220,30 @@ def type_name(hint: Any) -> str:
     if hint is Ellipsis:
         return "..."
     return str(getattr(hint, "__name__", hint)).replace("NoneType", "None")
+
+
+def _can_yield(hint: Any, kind: type) -> bool:
+    """Return True if validating with a hint gives this class, as a TypedDict gives a dict."""
+    named, _ = split_generic(hint)
+    if hasattr(named, "__required_keys__"):
+        return kind is dict
+    if named.__module__ == "collections.abc":
+        return issubclass(kind, named)
+    return named is split_generic(kind)[0]
+
+
+def _find_parts(hint: Any) -> dict[Any, Any]:
+    """Return the types inside a container by name or index, and for KEYS and EXTRA_ITEMS."""
+    kind, arguments = get_origin(hint) or hint, get_args(hint)
+    if is_model(kind) or is_dataclass(kind) or hasattr(kind, "__required_keys__"):
+        return find_fields(hint)
+    if hasattr(kind, "_fields"):  # a NamedTuple
+        return dict(enumerate(find_fields(hint).values()))
+    if kind is tuple and Ellipsis not in arguments:
+        return dict(enumerate(arguments))
+    if not arguments:
+        return {}
+    return {KEYS: arguments[0], EXTRA_ITEMS: arguments[0 if kind is tuple else -1]}
 
 
 def _is_alias(hint: Any) -> bool:

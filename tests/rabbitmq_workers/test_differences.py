@@ -1,11 +1,12 @@
 """`send` delivers the values that it was given, or raises TypeError and sends nothing."""
 
 import random
-from collections.abc import Callable
-from dataclasses import dataclass, make_dataclass
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, make_dataclass
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
-from enum import Enum
+from enum import Enum, StrEnum
 from functools import partial
 from math import inf, isnan, nan
 from pathlib import Path
@@ -20,6 +21,7 @@ from pydantic import (
     ConfigDict,
     Field,
     HttpUrl,
+    PlainSerializer,
     PrivateAttr,
     RootModel,
     computed_field,
@@ -35,7 +37,10 @@ from rabbitmq_workers.testing import MemoryBroker
 
 Tidy = Annotated[str, AfterValidator(str.strip)]
 Cents = Annotated[int, AfterValidator(lambda euros: euros * 100)]
+Unique = Annotated[list[int], AfterValidator(lambda ids: list(set(ids)))]
+Rounded = Annotated[float, PlainSerializer(round)]
 DAY = date(2026, 12, 31)
+PRICE = Decimal("1.10")
 REPEATED_HOUR = datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=ZoneInfo("Europe/Berlin"))
 
 
@@ -153,6 +158,64 @@ class Color(Enum):
     RED = 1
 
 
+class Size(StrEnum):
+    SMALL = "small"
+
+
+class Event(BaseModel):
+    at: datetime
+
+    @field_serializer("at")
+    def write(self, at: datetime) -> str:
+        return at.isoformat(timespec="seconds")
+
+
+class Amount(BaseModel):
+    cents: int
+
+    @model_validator(mode="after")
+    def convert(self) -> Self:
+        self.cents *= 100
+        return self
+
+
+class Line(BaseModel):
+    quantity: int = Field(1, validation_alias="qty")
+    details: dict = Field({}, alias="more")
+
+    @model_validator(mode="after")
+    def at_least_one(self) -> Self:
+        self.quantity = max(self.quantity, 1)
+        return self
+
+
+@dataclass
+class Note:
+    text: Tidy = ""
+    views: int = field(default=0, init=False)
+
+
+@dataclass
+class Crate[T]:
+    content: T
+
+
+class Tensor:
+    def __eq__(self, other):
+        raise RuntimeError("The truth value is ambiguous.")
+
+    __hash__ = None
+
+
+def viewed(note):
+    note.views = 3
+    return note
+
+
+def nest(value, depth):
+    return nest([value, 1], depth - 1) if depth else value
+
+
 def model(annotation: Any, value: object, info: Any = ...) -> tuple[Any, Any]:
     """Return a model with the one field `value`, and an instance of it."""
     job = create_model("Job", value=(annotation, info))
@@ -216,6 +279,33 @@ def deliver(annotation: Any, argument: object) -> Any:
         (dict[str, Any], {"by": [{None: 3}]}, "The key None of job.by.0 wouldn't"),
         (dict[int, str], {7: "a", "7": "b"}, "The key '7' of job wouldn't"),
         (Entry, {"payment": Charge(cents=1), "note": "a"}, "The key 'note' of job wouldn't"),
+        (dict, {"price": PRICE}, r"job.price would arrive as str instead.*dict\[str, Decimal\]"),
+        (dict, {"due": DAY}, "job.due would arrive as str instead of date"),
+        (dict, {"color": Color.RED}, "job.color would arrive as int instead of Color"),
+        (dict, {"due": Due(day=DAY)}, "job.due would arrive as dict instead of Due"),
+        (dict, {"job": Aliased(dryRun=True)}, "job.job would arrive as dict instead of Aliased"),
+        (dict, {DAY: (1, 2)}, r"The key datetime.date\(2026, 12, 31\) of job wouldn't"),
+        (dict, {"pair": Pair(1, None)}, "job.pair would arrive as list instead of Pair"),
+        (dict, model(date, DAY)[1], "job.value would arrive as str instead of date"),
+        (Box[dict[str, Any]], Box(content={"on": {DAY}}), "job.content.on would arrive as list"),
+        (Private, Private(cents=5, more=DAY), "job.more would arrive as str instead of date"),
+        (Private, {"cents": 5, "more": DAY}, "job.more would arrive as str instead of date"),
+        (Line, {"more": {"due": DAY}}, "job.details.due would arrive as str"),
+        (Any, b"text", "job would arrive as str instead of bytes"),
+        (list, [1, [str(PRICE), PRICE]], "job.1.1 would arrive as str instead of Decimal"),
+        (list, (each for each in [PRICE]), "job.0 would arrive as str"),
+        (list, nest(PRICE, 60), "would arrive as str"),
+        (dict[str, list], {"a": iter([PRICE])}, "job.a is an iterator.*list"),
+        (Iterable[dict], [{"due": DAY}], "job.0.due would arrive as str"),
+        (Sequence[object], [DAY], "job.0 would arrive as str"),
+        (set, {DAY}, r"job\.\* would arrive as str"),
+        (tuple[date, Any], (DAY, DAY), "job.1 would arrive as str"),
+        (Crate, Crate(DAY), "job.content would arrive as str"),
+        (Crate[Cents], Crate(5), "job.content would arrive with another value"),
+        (dict[str | date, int], {DAY: 1}, "A key of job would arrive as str instead of date"),
+        (*model(list[Cents], [1, 100]), "job.value.0 would arrive with another value"),
+        (Line, Line(qty=7), "job.quantity would arrive with another value.*alias"),
+        (Note, viewed(Note()), "job.views would arrive with another value"),
     ],
 )
 def test_argument_that_would_arrive_changed_is_refused_with_its_path(
@@ -266,14 +356,28 @@ def test_refusal_quotes_no_value() -> None:
         (Cart, Cart().model_copy(update={"email": "A@b.c"}), Cart(email="a@b.c")),
         (Cart, Cart().model_copy(update={"prices": [1, 2]}), Cart(prices=[1, 2])),
         (ByCents, [Charge(cents=2), Charge(cents=1)], [Charge(cents=1), Charge(cents=2)]),
-        (dict, {"due": Due(day=DAY)}, {"due": {"day": "31.12.2026"}}),
         (float | None, inf, inf),
         (dict[int, str], {7: "a"}, {7: "a"}),
         (dict[int, date], {"7": "2026-12-31"}, {7: DAY}),
-        (dict, {"due": DAY, "color": Color.RED}, {"due": "2026-12-31", "color": 1}),
-        (dict, {DAY: (1, 2)}, {"2026-12-31": [1, 2]}),
-        (dict, {"job": Aliased(dryRun=True)}, {"job": {"dryRun": True}}),
-        (Box[dict[str, Any]], Box(content={"on": {DAY}}), Box(content={"on": ["2026-12-31"]})),
+        (dict[str, Decimal], {"price": PRICE}, {"price": PRICE}),
+        (dict[str, int], {UUID(int=1): 1}, {str(UUID(int=1)): 1}),
+        (dict, {"size": Size.SMALL, "pair": (1, 2)}, {"size": "small", "pair": [1, 2]}),
+        (dict, {Size.SMALL: Counter("aa"), "a": ()}, {"small": {"a": 2}, "a": []}),
+        (dict, Aliased(dryRun=True), {"dryRun": True}),
+        (dict, model(date, DAY)[1].model_dump(mode="json"), {"value": "2026-12-31"}),
+        (list, (each for each in (1, 2)), [1, 2]),
+        (dict[str, list[int]], {"a": iter([1])}, {"a": [1]}),
+        (list[str] | dict, [Path("a")], ["a"]),
+        (Counter[date], {"2026-12-31": "1"}, {DAY: 1}),
+        (Note, Note(" "), Note("")),
+        (Line, {"qty": "7", "unknown": DAY}, Line(qty=7)),
+        (Event, Event(at="2026-01-01T12:00:00.5Z"), Event(at="2026-01-01T12:00:00Z")),
+        (Annotated[Any, AfterValidator(Decimal)], "1.10", PRICE),
+        (
+            Annotated[list[dict], AfterValidator(lambda rows: rows[:0:-1])],
+            [{"a": 1}, {"b": 1}, {"c": 1}],
+            [{"c": 1}, {"b": 1}],
+        ),
     ],
 )
 def test_ordinary_conversion_is_sent(annotation: Any, argument: object, expected: object) -> None:
@@ -282,8 +386,26 @@ def test_ordinary_conversion_is_sent(annotation: Any, argument: object, expected
 
 def test_value_that_is_unequal_to_its_own_copy_is_sent() -> None:
     assert isnan(deliver(float, nan))
-    assert deliver(Private, Private.model_validate({"cents": 5, "more": DAY})).cents == 5
+    assert deliver(Private, Private.model_validate({"cents": 5, "more": 1})).cents == 5
+    tensor = Annotated[Any, PlainSerializer(lambda _: 1), AfterValidator(lambda _: Tensor())]
+    assert isinstance(deliver(*model(tensor, 1)).value, Tensor)
     assert deliver(*model(datetime, REPEATED_HOUR)).value.timestamp() == REPEATED_HOUR.timestamp()
+
+
+def test_model_may_reorder_or_round_its_values() -> None:
+    assert sorted(deliver(*model(Unique, [3, 11])).value) == [3, 11]
+    assert deliver(*model(Rounded, 0.1, 0.0)).value == 0
+
+
+def test_validator_that_converts_is_refused_and_never_runs_on_the_callers_object() -> None:
+    order = create_model("Order", price=(Amount, ...))
+    sent = order.model_construct(price=Amount(cents=5))
+
+    with pytest.raises(TypeError, match=r"job\.price\.cents would arrive with another value"):
+        deliver(order, sent)
+    assert sent.price.cents == 500
+
+    assert deliver(order, {"price": {"cents": 5}}).price.cents == 500
 
 
 class Sample(NamedTuple):
@@ -291,6 +413,18 @@ class Sample(NamedTuple):
 
     annotation: Any
     make: Callable[[], Any]
+
+
+class AnyOrder(list):
+    """A list that equals each list with the same items, once a test has its result."""
+
+    ignores_order = False
+    __hash__ = None
+
+    def __eq__(self, other):
+        if not self.ignores_order:
+            return super().__eq__(other)
+        return len(self) == len(other) and all(item in self for item in other)
 
 
 def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
@@ -310,6 +444,8 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
         Sample(Color, lambda: Color.RED),
         Sample(Aliased, lambda: Aliased(dryRun=True)),
         Sample(Cat | Dog, lambda: rng.choice([Cat(), Dog()])),
+        Sample(rng.choice([list, Any]), lambda: [number(), {"a": [None, Size.SMALL]}]),
+        Sample(dict, lambda: {"a": rng.choice([1.5, "7", Counter("aa")])}),
     ]
     flawed = [
         Sample(Charge | Refund, lambda: rng.choice([Charge, Refund])(cents=number())),
@@ -319,6 +455,9 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
         Sample(str | date, lambda: rng.choice(["a", DAY])),
         Sample(float | None, lambda: rng.choice([1.5, inf])),
         Sample(dict, lambda: {rng.choice([7, "7"]): 3}),
+        Sample(Any, lambda: rng.choice(leaves).make()),
+        Sample(list, lambda: [1, {"a": rng.choice(leaves).make()}]),
+        Sample(dict, lambda: {rng.choice(hashables).make(): [rng.choice(leaves).make()]}),
     ]
     if not depth:
         return rng.choice(flawed if flaws else leaves)
@@ -328,12 +467,16 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
     job = create_model("Job", value=(item, ...))
     record = make_dataclass("Record", [("value", item)])
 
+    def shuffle(items: list[Any]) -> list[Any]:
+        return AnyOrder(rng.sample(items, len(items)))
+
     def some(make: Callable[[], Any]) -> list[Any]:
         return [make() for _ in range(rng.randrange(4))]
 
     return rng.choice(
         [
             Sample(list[item], lambda: some(inner.make)),
+            Sample(Annotated[list[item], AfterValidator(shuffle)], lambda: some(inner.make)),
             Sample(item | None, lambda: rng.choice([None, inner.make()])),
             Sample(
                 tuple[set[keys], item],
@@ -350,7 +493,7 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
 
 
 @pytest.mark.parametrize("flaws", [False, True])
-def test_generated_argument_arrives_equal_or_is_refused_for_a_flaw(flaws: bool) -> None:
+def test_generated_argument_arrives_equal_or_is_refused_for_a_flaw(flaws, monkeypatch) -> None:
     rng = random.Random(0)  # noqa: S311
     refused = 0
     for _ in range(200):
@@ -359,8 +502,13 @@ def test_generated_argument_arrives_equal_or_is_refused_for_a_flaw(flaws: bool) 
         box = create_model("Outer", __base__=Private, value=(annotation, ...))
         argument: Any = box.model_construct(cents=1, value=make())
         try:
-            assert deliver(box, argument).value == argument.value
+            received = deliver(box, argument)
         except TypeError:
             refused += 1
+            continue
+
+        with monkeypatch.context() as patch:
+            patch.setattr(AnyOrder, "ignores_order", True)
+            assert received.value == argument.value
 
     assert 40 < refused < 160 if flaws else refused == 0
