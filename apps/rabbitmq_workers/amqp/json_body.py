@@ -5,30 +5,32 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
 from functools import lru_cache
+from itertools import chain
 from typing import Any
 
-from pydantic import BaseModel, TypeAdapter
+from pydantic import BaseModel, Secret, TypeAdapter
 from pydantic_core import from_json, to_json
 
 from rabbitmq_workers.errors import BadMessageError
 
 SCALARS = {str, int, float, bool, type(None)}
 MASK = "**********"
-"""What pydantic writes in place of a secret."""
+"""What pydantic writes in place of a secret. A subclass of Secret can choose another mask."""
 
 
 def encode_json(payload: object, name: str) -> bytes:
     """Serialize a payload with pydantic, or raise BadMessageError. `name` is for error messages."""
     if "sqlmodel" in sys.modules:  # To search every program's bodies would slow down publishing.
-        _check_nested_rows(payload)
+        for value in _walk(payload):
+            _check_complete(value)
     else:
         _check_complete(payload)
 
     try:
         body = to_json(payload, by_alias=True)
-        if MASK.encode() not in body:
+        if MASK.encode() not in body and not _has_own_mask(payload):
             return body
-        values = TypeAdapter(object).dump_python(payload, by_alias=True)
+        values = TypeAdapter(object).dump_python(payload, by_alias=True, warnings=False)
     except (TypeError, ValueError) as error:
         is_lazy = "__proxy__" in str(error)  # The class of Django's gettext_lazy().
         advice = "Convert it to a type such as str or dict. For a database row, send its id."
@@ -80,31 +82,42 @@ def _field_names(model: type[BaseModel]) -> frozenset[str]:
     return frozenset(model.model_fields)
 
 
-def _check_nested_rows(payload: object) -> None:
-    """Check each model inside a payload with `_check_complete`."""
-    waiting, seen = [payload], set()
+def _has_own_mask(payload: object) -> bool:
+    """Return True if a payload holds a Secret. Only a program with a subclass of it searches."""
+    return bool(Secret.__subclasses__()) and any(isinstance(it, Secret) for it in _walk(payload))
+
+
+def _walk(payload: object) -> Iterator[object]:
+    """Yield a payload, and everything inside it that is written and isn't a scalar."""
+    waiting = [payload]
+    seen = {}  # It keeps computed values alive, so that their ids aren't reused.
     while waiting:
         value = waiting.pop()
         if type(value) in SCALARS or id(value) in seen:
             continue
 
-        seen.add(id(value))
-        _check_complete(value)
+        seen[id(value)] = value
+        yield value
         waiting += _written_values(value)
 
 
 def _written_values(value: Any) -> Iterable[object]:
     if isinstance(value, BaseModel):
         names = [name for name, field in type(value).model_fields.items() if not field.exclude]
-        return [*map(vars(value).get, names), *(value.model_extra or {}).values()]
+        computed = [getattr(value, name) for name in type(value).model_computed_fields]
+        return [*map(vars(value).get, names), *computed, *(value.model_extra or {}).values()]
     if is_dataclass(type(value)):
         return [getattr(value, field.name, None) for field in fields(value)]
-    return [item for _, item in _items(value)]
+    return chain.from_iterable(_items(value))
 
 
 def _find_masked(value: object, written: object, path: str) -> Iterator[str]:
     """Yield the path of each secret in `value` that is masked in `written`, the parsed JSON."""
-    if hasattr(value, "get_secret_value") and MASK in str(written):
+    if isinstance(value, Secret) and written == str(value) != str(value.get_secret_value()):
+        yield path
+
+    may_be_secret = hasattr(value, "get_secret_value") or isinstance(value, Iterator)  # used up
+    if may_be_secret and MASK in str(written):
         yield path
 
     written_items = dict(_items(written))

@@ -45,6 +45,26 @@ class Size(StrEnum):
     SMALL = "small"
 
 
+class Card(Secret[str]):
+    def _display(self):
+        return "****"
+
+
+class Hidden(Card):
+    def _display(self):
+        return ""
+
+
+class Wallet(BaseModel):
+    @computed_field
+    def card(self) -> Card:
+        return Card(SECRET)
+
+
+class Tag(BaseModel, frozen=True):
+    name: str
+
+
 class Item(BaseModel):
     id: int
 
@@ -99,6 +119,12 @@ def sent_and_read(payload: Any, annotation: Any = None) -> Any:
         ({1: SecretStr(SECRET)}, "a secret in dict.1,"),
         (Open.model_validate({"key": SecretStr(SECRET)}), "a secret in Open.key,"),
         (Placed(SecretStr(SECRET)), "a secret in Placed.id,"),
+        (job(Card, SECRET), "a secret in Job.value,"),
+        (job(list[Hidden], [SECRET]), "a secret in Job.value.0,"),
+        (job(dict[Card, int], {SECRET: 1}), "a secret in a key of Job.value,"),
+        ({"card": Card(SECRET)}, "a secret in dict.card,"),
+        (Wallet(), "a secret in Wallet.card,"),
+        ({"keys": iter([SecretStr(SECRET)])}, "a secret in dict.keys,"),
         ([Placed(1), Placed(2)], "A list of Placed can't be one message"),
     ],
 )
@@ -117,6 +143,9 @@ def test_secret_or_list_of_models_is_refused_without_quoting_it(payload: Any, er
         job(Revealed, SECRET),
         job(tuple[Revealed, str], (SECRET, RULER)),
         {"text": RULER},
+        {"card": "****"},
+        job(Annotated[Card, PlainSerializer(Card.get_secret_value, when_used="json")], SECRET),
+        job(set[Tag], {Tag(name="a")}),
         job(tuple[UUID, Decimal, date, timedelta], (UUID(int=1), "0.10", "2026-01-01", 1.5)),
         job(tuple[Color, Size, Path, AnyUrl, bytes], (1, "small", "/a", "https://a.b", b"a")),
         job(dict[int, set[str]], {1: {"a", "b"}}),
