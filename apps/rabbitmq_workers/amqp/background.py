@@ -150,11 +150,17 @@ class BackgroundPublisher(PublishingListener):
         with self._lock:
             super()._enqueue(publications)
             self._is_closed = False
-            if self._thread is None:
-                self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
-                self._thread.start()
+            needs_thread = self._thread is None
+        if needs_thread:
+            threading.Thread(target=self._run, name="publisher", daemon=True).start()
 
     def _run(self) -> None:
+        # The thread registers itself, since a signal's exception can end `start` at any point.
+        with self._lock:
+            if self._thread is not None:
+                return
+            self._thread = threading.current_thread()
+
         with suppress(Forked):
             try:
                 self._stay_connected()

@@ -40,7 +40,7 @@ class Confirm:
             self.is_done = True
 
         if self._callback:
-            with suppress(Exception):  # The waiter's event loop may be closed.
+            with suppress(RuntimeError):  # The waiter's event loop may be closed.
                 self._callback()
 
     def cancel(self) -> bool:

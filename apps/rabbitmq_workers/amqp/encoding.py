@@ -6,7 +6,7 @@ from time import time
 from typing import Any, NamedTuple
 
 from pika import BasicProperties, spec
-from pika.exceptions import UnsupportedAMQPFieldException
+from pika.exceptions import AMQPError, UnsupportedAMQPFieldException
 from pydantic import BaseModel
 
 from rabbitmq_workers.amqp.json_body import check_no_form, encode_json
@@ -219,7 +219,7 @@ def _check_headers(headers: object) -> None:
             f"The header value {value!r} is of type {type(value).__name__}, which AMQP can't"
             " encode. Convert it to a str."
         ) from None
-    except Exception as error:
+    except (AMQPError, ArithmeticError, TypeError, ValueError) as error:
         raise BadMessageError(
             f"The headers can't be encoded ({error}). Convert their values to str."
         ) from None
