@@ -2,7 +2,7 @@
 
 import asyncio
 from functools import partial
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 from hypothesis import given
@@ -137,7 +137,7 @@ def test_nack_that_covers_several_messages_fails_each_of_them() -> None:
     publisher = ConfirmingPublisher(answered.extend, Mock(), max_unconfirmed=3, metrics=None)
     for body in (b"1", b"2", b"3"):
         publisher.waiting.append(Publication(Outgoing(body, BasicProperties()), "orders"))
-    channel = Mock(Channel)
+    channel = Mock(Channel, channel_number=1)
     publisher.attach(channel, on_ready=publisher.flush)
     confirming = channel.confirm_delivery.call_args
     (on_confirm,) = confirming.args
@@ -152,7 +152,8 @@ def test_nack_that_covers_several_messages_fails_each_of_them() -> None:
 
 def flush_on_new_channel(publisher: ConfirmingPublisher) -> list[bytes]:
     """Return the bodies that a publisher sends on a channel that confirms none of them."""
-    channel = Mock(Channel)
+    channel = Mock(Channel, channel_number=1)
     channel.confirm_delivery.side_effect = lambda _on_confirm, callback: callback(None)
-    publisher.attach(channel, on_ready=publisher.flush)
-    return [call.args[2] for call in channel.basic_publish.call_args_list]
+    with patch("rabbitmq_workers.amqp.publisher._write") as write:
+        publisher.attach(channel, on_ready=publisher.flush)
+    return [call.args[1].message.body for call in write.call_args_list]

@@ -2,6 +2,8 @@
 
 from collections.abc import Mapping
 from dataclasses import is_dataclass
+from functools import lru_cache
+from operator import attrgetter
 from time import time
 from typing import Any, NamedTuple
 
@@ -48,6 +50,15 @@ SHORT_STRING_FIELDS = (
 DEFAULTS = Publishing(b"")
 """The properties of a payload that isn't wrapped in a Publishing."""
 BINARY_PAYLOADS = (bytes, bytearray, memoryview)
+_read_rare_fields = attrgetter(
+    "persistent",
+    "priority",
+    "correlation_id",
+    "reply_to",
+    "expiration",
+    "content_encoding",
+    "user_id",
+)
 
 
 class BodyTypeError(BadMessageError):
@@ -71,6 +82,38 @@ class Draft(NamedTuple):
     """The properties that the user has set, which override those of the body."""
 
 
+class UsualProperties(BasicProperties):
+    """The properties of a message that sets few of them. Most are encoded only once."""
+
+    # pika's __init__ would set each of these on every message.
+    content_encoding = headers = priority = correlation_id = reply_to = None
+    expiration = user_id = cluster_id = None
+    delivery_mode = PERSISTENT
+    message_id: str
+    timestamp: int
+
+    def __init__(self, constants: tuple[str | None, ...], message_id: str, timestamp: int) -> None:
+        self.content_type, self.type, self.app_id = constants
+        self.message_id, self.timestamp = message_id, timestamp
+
+    def encode(self) -> list[bytes]:
+        """Return the same bytes as pika."""
+        if self.headers or self.expiration:  # Tracing and resending set them on a copy.
+            return super().encode()
+
+        before, after = _encode_constants(self.content_type, self.type, self.app_id)
+        message_id = self.message_id.encode()
+        return [before, len(message_id).to_bytes(), message_id, self.timestamp.to_bytes(8), after]
+
+
+@lru_cache(maxsize=1024)
+def _encode_constants(*constants: str | None) -> tuple[bytes, bytes]:
+    """Return the bytes before the id, and those after the timestamp, which follows the id."""
+    whole = b"".join(BasicProperties.encode(UsualProperties(constants, "", 0)))
+    start = len(b"".join(BasicProperties(constants[0], delivery_mode=PERSISTENT).encode()))
+    return whole[:start], whole[start + 1 + 8 :]
+
+
 def encode_message(item: object, default_id: str, app_id: str | None = None) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
     return finish_message(draft_message(item), default_id, app_id)
@@ -89,19 +132,28 @@ def draft_message(item: object) -> Draft:
 def finish_message(draft: Draft, default_id: str, app_id: str | None) -> Outgoing:
     """Give a draft its properties. This can't fail."""
     body, content_type, kind, content_encoding, headers, message = draft
+    content_type = message.content_type or content_type
+    kind, app_id = message.type or kind, message.app_id or app_id
+    message_id = default_id if message.id is None else message.id
+    timestamp = int(time()) if message.timestamp is None else message.timestamp
+
+    is_usual = message is DEFAULTS or _read_rare_fields(message) == _read_rare_fields(DEFAULTS)
+    if is_usual and not (headers or content_encoding):
+        return Outgoing(body, UsualProperties((content_type, kind, app_id), message_id, timestamp))
+
     properties = BasicProperties(
-        content_type=message.content_type or content_type,
+        content_type=content_type,
         headers=headers,
         delivery_mode=PERSISTENT if message.persistent else TRANSIENT,
         priority=message.priority,
         correlation_id=message.correlation_id,
         reply_to=message.reply_to,
         expiration=None if message.expiration is None else str(int(message.expiration * 1000)),
-        message_id=default_id if message.id is None else message.id,
-        timestamp=int(time()) if message.timestamp is None else message.timestamp,
+        message_id=message_id,
+        timestamp=timestamp,
         content_encoding=message.content_encoding or content_encoding,
-        type=message.type or kind,
-        app_id=message.app_id or app_id,
+        type=kind,
+        app_id=app_id,
         user_id=message.user_id,
     )
     return Outgoing(body, properties)

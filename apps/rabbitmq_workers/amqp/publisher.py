@@ -4,12 +4,14 @@ import copy
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
+from functools import lru_cache
 from itertools import takewhile
 from time import monotonic, time
 from typing import Any, Protocol
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
+from pika.frame import Body, Header, Method
 from pika.spec import Basic
 
 from rabbitmq_workers import delays
@@ -21,6 +23,8 @@ from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 MAX_BUFFERED_BYTES = 4 * 1024 * 1024
 """pika buffers a copy of each body, so after this many bytes, wait for the broker to read them."""
+SMALL_BODY = 4088
+"""This many bytes fit into one frame, even at the smallest frame size that AMQP allows."""
 DECLARE = (
     "Check the {0}'s name. To create the {0}s that your app's handlers use, or that it names in"
     " app.declare_{0}(), deploy the app or run `workers dev`."
@@ -147,17 +151,10 @@ class ConfirmingPublisher:
                 self._metrics.republished.inc()
             publication.sent_at = now
             self.unconfirmed.add(publication)
-            body, properties = publication.message
-            channel.basic_publish(
-                publication.exchange,
-                publication.routing_key,
-                body,
-                properties,
-                publication.mandatory,
-            )
+            _write(channel, publication)
             count += 1
 
-            self._buffered_bytes += len(body)
+            self._buffered_bytes += len(publication.message.body)
             if self._buffered_bytes >= MAX_BUFFERED_BYTES:
                 # This request changes nothing, and the broker answers it after reading the bodies.
                 # Waiting for confirms instead would let one stalled queue hold up all the others.
@@ -218,6 +215,25 @@ class ConfirmingPublisher:
         self._resend_singly = 0 if refused else len(sent)
         if refused:
             self._on_answered(refused)
+
+
+def _write(channel: Channel, publication: Publication) -> None:
+    """Publish a message. A small one is buffered in one piece, with a reused method frame."""
+    body, properties = publication.message
+    exchange, key, mandatory = publication.exchange, publication.routing_key, publication.mandatory
+    if not 0 < len(body) <= SMALL_BODY:
+        channel.basic_publish(exchange, key, body, properties, mandatory)
+        return
+
+    number = channel.channel_number
+    method = _encode_method(number, exchange, key, mandatory)
+    content = Header(number, len(body), properties).marshal() + Body(number, body).marshal()
+    channel._publish_marshaled([method + content])  # noqa: SLF001 (pika has no public way)
+
+
+@lru_cache(maxsize=1024)
+def _encode_method(channel: int, exchange: str, key: str, mandatory: bool) -> bytes:
+    return Method(channel, Basic.Publish(0, exchange, key, mandatory)).marshal()
 
 
 def _count_answers(metrics: PublishMetrics, answered: list[Publication]) -> None:

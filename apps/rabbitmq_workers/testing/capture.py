@@ -109,5 +109,5 @@ def as_message(given: Body, number: int) -> Message:
 
     body, properties = encode_message(given, f"test-{number}")
     message = Message(body)
-    message.properties = properties
+    message.properties = as_received(properties)
     return message
