@@ -25,7 +25,13 @@ from rabbitmq_workers.errors import (
 from rabbitmq_workers.message import Body, Message, Payload, Publishing
 from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.payloads import message_type
-from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
+from rabbitmq_workers.publishing import (
+    Publisher,
+    publish,
+    publish_async,
+    publish_many,
+    publish_many_async,
+)
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.tasks import Task
 
@@ -59,4 +65,5 @@ __all__ = [
     "publish",
     "publish_async",
     "publish_many",
+    "publish_many_async",
 ]

@@ -2,7 +2,7 @@
 
 import copy
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from enum import Enum
 from typing import Any, ClassVar, NamedTuple, Protocol, TypedDict
@@ -279,6 +279,14 @@ class Publishing:
     """How long the message waits before a worker may handle it, in seconds or as a timedelta. The
     queue must have delay queues. You can't combine a delay with an exchange or `expiration`. A
     negative delay counts as 0."""
+
+
+@dataclass(frozen=True, slots=True)
+class TaskCall(Publishing):
+    """What a task's `message` returns."""
+
+    queue: str = field(kw_only=True)
+    """The task's queue, which is the only place that the message may be published to."""
 
 
 type Body = Payload | Publishing

@@ -6,10 +6,12 @@ import os
 import threading
 import weakref
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Generator, Iterable
+from contextlib import closing
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache, partial
+from itertools import batched
 from random import Random
 from time import time
 from typing import NamedTuple, Protocol, Self, Unpack
@@ -26,7 +28,7 @@ from rabbitmq_workers.amqp.encoding import (
 )
 from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
-from rabbitmq_workers.message import Body, Outgoing, Payload, Properties, Publishing
+from rabbitmq_workers.message import Body, Outgoing, Payload, Properties, Publishing, TaskCall
 from rabbitmq_workers.settings import load_connection, publisher_app_id, publisher_traces
 from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS
 from rabbitmq_workers.telemetry.tracing import trace_publish
@@ -59,8 +61,8 @@ class Route(NamedTuple):
 class Publisher:
     """A connection for publishing to a second broker.
 
-    For the broker in `MQ_URL`, call the functions `publish`, `publish_many` and `publish_async`
-    instead. A Publisher has the same three as methods.
+    For the broker in `MQ_URL`, call the functions `publish`, `publish_many`, `publish_async` and
+    `publish_many_async` instead. A Publisher has the same four as methods.
 
     A Publisher connects when you first publish. You can share it between threads, forks, event
     loops and gevent's greenlets. Use it in a `with` block, or keep it for the life of your program.
@@ -166,13 +168,7 @@ class Publisher:
             publish_many([{"id": number} for number in range(100)], "orders")
             ```
         """
-        if isinstance(messages, ITERABLE_PAYLOADS):
-            raise TypeError(
-                "publish_many() takes a list of messages, but it got a single"
-                f" {type(messages).__name__}. To send one message, use publish()."
-            )
-
-        self._publish(list(messages), _check_route(routing_key, exchange, mandatory), timeout)
+        self._publish(_as_list(messages), _check_route(routing_key, exchange, mandatory), timeout)
 
     async def publish_async(
         self,
@@ -205,19 +201,49 @@ class Publisher:
             await replacements[-1].after_send_async()
 
         confirm = publication.confirm
-        tasks = waiting_tasks(asyncio.get_running_loop())
-        woken = tasks.add(confirm, timeout)
         try:
-            await woken
-        finally:
-            tasks.remove(woken)
-            confirm.cancel()
-
-        try:
+            await waiting_tasks(asyncio.get_running_loop()).wait(confirm, timeout)
             self._check_answer(confirm, timeout)
         except PublishError as error:
             error.unconfirmed = [_with_id(message, publication.message.id)]
             raise
+        finally:
+            confirm.cancel()
+
+    async def publish_many_async(
+        self,
+        messages: Iterable[Body],
+        routing_key: str,
+        exchange: str = "",
+        *,
+        mandatory: bool = True,
+        timeout: float | None = TIMEOUT,
+    ) -> None:
+        """Publish several messages without blocking the asyncio event loop.
+
+        The arguments and the exceptions are those of `publish_many`.
+
+        Example:
+            ```python
+            import asyncio
+
+            from rabbitmq_workers import publish_many_async
+
+            asyncio.run(publish_many_async([{"id": 1}, {"id": 2}], "orders"))
+            ```
+        """
+        bodies, route = _as_list(messages), _check_route(routing_key, exchange, mandatory)
+        drafts: list[Draft] = []
+        for some in batched(bodies, self._step, strict=False):
+            drafts += [self._draft(body, route) for body in some]
+            await asyncio.sleep(0)  # Let other tasks run while a long list is checked.
+
+        tasks = waiting_tasks(asyncio.get_running_loop())
+        with closing(self._send_in_steps(bodies, drafts, route, timeout)) as confirms:
+            for confirm in confirms:
+                await tasks.wait(confirm, timeout)
+        if replacements:
+            await replacements[-1].after_send_async()
 
     def close(self) -> None:
         """Close the connection, as also happens at exit. The next message opens it again."""
@@ -245,23 +271,34 @@ class Publisher:
         return self._by_process[key]
 
     def _publish(self, bodies: list[Body], route: Route, timeout: float | None) -> None:
-        """Check every message first, and then send them in steps, which bounds the memory."""
         drafts = [self._draft(body, route) for body in bodies]
+        with closing(self._send_in_steps(bodies, drafts, route, timeout)) as confirms:
+            for confirm in confirms:
+                confirm.wait(timeout)
+        if replacements:
+            replacements[-1].after_send()
+
+    def _send_in_steps(
+        self, bodies: list[Body], drafts: list[Draft], route: Route, timeout: float | None
+    ) -> Generator[Confirm]:
+        """Send in steps, which bounds the memory. The caller waits for each yielded confirm."""
         step, sender = self._step, self._sender
         sent: deque[Publication] = deque()
         end = 0
 
         try:
-            while end < len(drafts):
-                self._wait(sent, timeout, leave=step)
-                publications = self._finish(drafts[end : end + step], route)
-                sent += publications
-                end += len(publications)
-                sender.send(publications)
+            while sent or end < len(drafts):
+                if end < len(drafts) and len(sent) <= step:
+                    publications = self._finish(drafts[end : end + step], route)
+                    sent += publications
+                    end += len(publications)
+                    sender.send(publications)
+                    continue
 
-            if replacements:
-                replacements[-1].after_send()
-            self._wait(sent, timeout)
+                if not sent[0].confirm.is_done:
+                    yield sent[0].confirm
+                self._check_answer(sent[0].confirm, timeout)
+                sent.popleft()
         except BaseException as error:
             # Don't send after the caller has given up. Cancel from the end, so that the I/O thread
             # can't skip one message and then send a later one.
@@ -272,6 +309,7 @@ class Publisher:
             raise
 
     def _draft(self, body: Body, route: Route) -> Draft:
+        check_destination(body, route.key, route.exchange)
         if route.exchange and isinstance(body, Publishing) and body.delay is not None:
             raise BadMessageError(
                 f"A message to the exchange {route.exchange!r} can't have a delay. Remove the"
@@ -305,14 +343,6 @@ class Publisher:
     def _finish_message(self, draft: Draft, app_id: str) -> Outgoing:
         return finish_message(draft, _new_id(), app_id)
 
-    def _wait(self, sent: deque[Publication], timeout: float | None, leave: int = 0) -> None:
-        """Remove messages from the front as they are confirmed, until only `leave` remain."""
-        while len(sent) > leave:
-            confirm = sent[0].confirm
-            confirm.wait(timeout)
-            self._check_answer(confirm, timeout)
-            sent.popleft()
-
     def _check_answer(self, confirm: Confirm, timeout: float | None) -> None:
         if confirm.is_cancelled or not confirm.is_done:
             raise UnconfirmedError(
@@ -322,6 +352,26 @@ class Publisher:
             # A copy, since callers may share the error. Also, the original would form
             # a reference cycle with this frame, and keep the caller's variables alive.
             raise copy.copy(confirm.error)
+
+
+def check_destination(body: Body, key: str, exchange: str = "") -> None:
+    """Raise BadMessageError for a task's message that would miss the task's queue."""
+    if isinstance(body, TaskCall) and (exchange or key != body.queue):
+        place = f"exchange {exchange!r}" if exchange else f"queue {key!r}"
+        raise BadMessageError(
+            f"The task {body.type!r} runs on the queue {body.queue!r}, so its message can't go to"
+            f" the {place}. Publish it to {body.queue!r}. For a source, set MQ_QUEUE, which is"
+            " producer.queue in the chart."
+        )
+
+
+def _as_list(messages: Iterable[Body]) -> list[Body]:
+    if isinstance(messages, ITERABLE_PAYLOADS):
+        raise TypeError(
+            "publish_many() takes a list of messages, but it got a single"
+            f" {type(messages).__name__}. To send one message, use publish()."
+        )
+    return list(messages)
 
 
 def _check_route(key: str, exchange: str, mandatory: bool) -> Route:
@@ -369,3 +419,4 @@ _publisher = Publisher()
 publish = _publisher.publish
 publish_many = _publisher.publish_many
 publish_async = _publisher.publish_async
+publish_many_async = _publisher.publish_many_async

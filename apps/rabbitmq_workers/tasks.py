@@ -35,7 +35,7 @@ from rabbitmq_workers.handlers import (
     explain_unresolved,
     resolve_annotation,
 )
-from rabbitmq_workers.message import Message, Properties
+from rabbitmq_workers.message import Message, Properties, Publishing, TaskCall
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
 from rabbitmq_workers.runtime import loader
@@ -141,6 +141,19 @@ class TaskSender[**Sent]:
         """
         await publish_async(self._encode(args, kwargs), self._queue, **self._options)
 
+    def message(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> Publishing:
+        """Check a call like `send`, and return its message instead of sending it.
+
+        To send many tasks at once, pass their messages to `publish_many`, or yield them from a
+        source. Publishing one anywhere but to the task's queue raises BadMessageError.
+
+        Raises:
+            TypeError: An argument is invalid.
+        """
+        properties: dict[str, Any] = dict(self._options)
+        properties.pop("timeout", None)  # `publish_many` has its own.
+        return TaskCall(self._encode(args, kwargs), queue=self._queue, **properties)
+
     def using(self, **options: Unpack[SendOptions]) -> TaskSender[Sent]:
         """Choose options for sending the task, as in `welcome.using(delay=60).send(7)`.
 
@@ -150,7 +163,8 @@ class TaskSender[**Sent]:
                 how long the task runs.
 
         Returns:
-            An object whose `send` and `send_async` use these options. The task stays unchanged.
+            An object whose `send`, `send_async` and `message` use these options. The task stays
+            unchanged.
 
         Raises:
             TypeError: An option is unknown.
@@ -191,7 +205,7 @@ class TaskSender[**Sent]:
 class Task[**Sent, **Called, Returned](TaskSender[Sent]):
     """A function that is decorated with `@app.task`.
 
-    At run time, a task is your own function with three more methods. Use this class only in type
+    At run time, a task is your own function with four more methods. Use this class only in type
     annotations.
     """
 
@@ -234,7 +248,8 @@ def attach_sender(queue: str, spec: TaskSpec) -> None:
         spec.check()
 
     sender = TaskSender[...](queue, spec, {"type": spec.types[0], "content_type": JSON})
-    vars(spec.function).update(send=sender.send, send_async=sender.send_async, using=sender.using)
+    for method in (sender.send, sender.send_async, sender.message, sender.using):
+        vars(spec.function)[method.__name__] = method
 
 
 def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:

@@ -54,7 +54,7 @@ def test_each_task_waits_for_its_own_answer_or_timeout() -> None:
     confirms = {name: Confirm() for name in ("hour", "forever", "later", "soon", "cancelled")}
 
     async def wait(name: str, seconds: float | None) -> None:
-        await waiting_tasks(asyncio.get_running_loop()).add(confirms[name], seconds)
+        await waiting_tasks(asyncio.get_running_loop()).wait(confirms[name], seconds)
         ended.append(name)
 
     async def scenario() -> None:
@@ -83,7 +83,7 @@ def test_timeout_of_zero_does_not_fail_the_next_task_on_uvloop(
 
     async def scenario() -> None:
         tasks = waiting_tasks(asyncio.get_running_loop())
-        await asyncio.gather(tasks.add(Confirm(), 0), tasks.add(Confirm(), 0.01))
+        await asyncio.gather(tasks.wait(Confirm(), 0), tasks.wait(Confirm(), 0.01))
 
     asyncio.run(scenario())
 

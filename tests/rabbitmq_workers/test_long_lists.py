@@ -29,8 +29,15 @@ def publisher(harness: WorkerHarness) -> Iterator[Publisher]:
         yield publisher
 
 
-def test_long_list_arrives_once_and_in_order(harness: WorkerHarness, publisher: Publisher) -> None:
-    publisher.publish_many(BODIES, harness.queue)
+@pytest.fixture(params=["regular", "async"])
+def publish_many(request, publisher):
+    if request.param == "regular":
+        return publisher.publish_many
+    return lambda *args, **options: asyncio.run(publisher.publish_many_async(*args, **options))
+
+
+def test_long_list_arrives_once_and_in_order(harness: WorkerHarness, publish_many) -> None:
+    publish_many(BODIES, harness.queue)
 
     arrived = harness.fetch(harness.queue)
     assert [body for _, body in arrived] == BODIES
@@ -39,13 +46,13 @@ def test_long_list_arrives_once_and_in_order(harness: WorkerHarness, publisher: 
 
 @pytest.mark.parametrize("last", [7, Publishing(b"", priority=-1), Publishing(b"", delay=60)])
 def test_invalid_last_message_stops_all_the_others(
-    harness: WorkerHarness, publisher: Publisher, last: Any
+    harness: WorkerHarness, publisher: Publisher, publish_many, last: Any
 ) -> None:
     queue = harness.queue.ljust(250, "x")  # No room is left for the name of a delay queue.
     harness.broker.declare(queue)
 
     with pytest.raises(BadMessageError):
-        publisher.publish_many([*BODIES, last], queue)
+        publish_many([*BODIES, last], queue)
 
     publisher.publish(b"next", queue)
     assert [body for _, body in harness.fetch(queue)] == [b"next"]
@@ -54,13 +61,13 @@ def test_invalid_last_message_stops_all_the_others(
 
 @pytest.mark.parametrize("room", [3, MAX_UNCONFIRMED, 2 * MAX_UNCONFIRMED + 3])
 def test_error_lists_every_message_that_has_not_arrived(
-    harness: WorkerHarness, publisher: Publisher, room: int
+    harness: WorkerHarness, publish_many, room: int
 ) -> None:
     harness.broker.delete(harness.queue)
     harness.broker.declare(harness.queue, x_max_length=room, x_overflow="reject-publish")
 
     with pytest.raises(RefusedError) as caught:
-        publisher.publish_many(BODIES, harness.queue)
+        publish_many(BODIES, harness.queue)
 
     assert [message.body for message in caught.value.unconfirmed] == BODIES[room:]
     assert len({message.id for message in caught.value.unconfirmed}) == len(BODIES) - room
@@ -138,14 +145,12 @@ def test_concurrent_calls_need_little_memory_beyond_their_bodies(publisher: Publ
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("count", "size"), [(60, MB), (10, 6 * MB), (30_000, 10)])
-def test_list_needs_little_memory_beyond_its_bodies(
-    publisher: Publisher, count: int, size: int
-) -> None:
+def test_list_needs_little_memory_beyond_its_bodies(publish_many, count: int, size: int) -> None:
     bodies = [bytes(size)] * count
 
     tracemalloc.start()
     try:
-        publisher.publish_many(bodies, "nowhere", mandatory=False, timeout=60)
+        publish_many(bodies, "nowhere", mandatory=False, timeout=60)
         _, peak = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()

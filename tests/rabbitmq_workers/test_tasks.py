@@ -31,6 +31,8 @@ from rabbitmq_workers import (
     UnconfirmedError,
     UnroutableError,
     publish,
+    publish_many,
+    publish_many_async,
 )
 from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.testing import MemoryBroker
@@ -170,6 +172,43 @@ def test_using_sets_properties_for_its_own_messages_only() -> None:
     assert calls == [("now", "remind", 8), ("later", "remind", 7)]
 
 
+def test_messages_run_from_a_list_and_from_a_source() -> None:
+    def source():
+        yield [welcome.message(3)]
+
+    with MemoryBroker(app) as broker:
+        later = welcome.using(delay=60, timeout=1).message(1)
+        publish_many([later, welcome.message(2, lang="de")], "mail")
+        broker.produce(source, "mail")
+        broker.advance(60)
+    assert calls == [(2, "de", False), (3, "en", False), (1, "en", False)]
+
+
+def test_eager_broker_runs_messages_before_publish_many_async_returns() -> None:
+    async def view() -> None:
+        async with MemoryBroker(app, eager=True):
+            await publish_many_async(map(report.message, [1, 2]), "reports")
+            assert calls == [1, 2]
+
+    asyncio.run(view())
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda _, message: publish_many(["valid", message], "reports"),
+        lambda _, message: publish_many([message], "mail", "amq.topic"),
+        lambda _, message: asyncio.run(publish_many_async([message], "reports")),
+        lambda broker, message: broker.produce(lambda: (yield message), "reports"),
+        lambda broker, message: broker.deliver("reports", [message]),
+    ],
+)
+def test_message_for_another_queue_is_refused(call) -> None:
+    with MemoryBroker(app) as broker, pytest.raises(BadMessageError, match="Publish it to 'mail'"):
+        call(broker, welcome.message(7))
+    assert not broker.published()
+
+
 def test_renamed_task_takes_its_old_name() -> None:
     with MemoryBroker(app) as broker:
         broker.publish({"user": 7}, "mail", type="nag", id="old")
@@ -221,6 +260,7 @@ def test_argument_arrives_as_its_annotated_type(annotation: Any, argument: objec
         (lambda task: task.send(7, "de", True), "too many positional arguments"),
         (lambda task: task.send(7, language="de"), "unexpected keyword argument 'language'"),
         (lambda task: task.send(None), "'welcome'. .*user: Input should be a valid integer"),
+        (lambda task: task.message(None), "user: Input should be a valid integer"),
         (lambda task: task.using(countdown=60), "no option 'countdown'. Choose from .*delay"),
         (lambda task: asyncio.run(task.send_async()), "missing a required argument"),
     ],

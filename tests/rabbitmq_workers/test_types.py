@@ -38,6 +38,7 @@ RIGHT_CALLS = """\
         partial(welcome.send, 7)()
         number: int = welcome(7)
         report.send(7)
+        delay = welcome.using(delay=60).message(7, lang="de").delay
 
         async def view() -> str:
             await welcome.send_async(7)
@@ -47,6 +48,7 @@ RIGHT_CALLS = """\
 WRONG_CALLS = [
     'welcome.send("7")',
     "welcome.send()",
+    'welcome.message("7")',
     'welcome.send(7, language="de")',
     'welcome.send(7, "de", None)',
     'welcome.using(delay=60).send("7")',

@@ -83,19 +83,18 @@ class WaitingTasks:
         self._answered: deque[asyncio.Future[None]] = deque()
         self._is_woken = False
 
-    def add(self, confirm: Confirm, seconds: float | None) -> asyncio.Future[None]:
-        """Return a future that ends with the answer, or after `seconds`. Call `remove` later."""
+    async def wait(self, confirm: Confirm, seconds: float | None) -> None:
+        """Return with the answer, or after `seconds`."""
         future: asyncio.Future[None] = self._loop.create_future()
         if seconds is not None:
             self._deadlines[future] = deadline = self._loop.time() + seconds
             self._set_timer(deadline)
 
         confirm.when_answered(partial(self._on_answered, future))
-        return future
-
-    def remove(self, future: asyncio.Future[None]) -> None:
-        """Forget a future that has ended or was cancelled."""
-        self._deadlines.pop(future, None)
+        try:
+            await future
+        finally:
+            self._deadlines.pop(future, None)
 
     def _on_answered(self, future: asyncio.Future[None]) -> None:
         """Runs in the publisher's thread."""

@@ -20,7 +20,7 @@ from rabbitmq_workers.errors import ConfigError, LifespanError, Retry, acts_as
 from rabbitmq_workers.lazy_imports import import_own_modules
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.periodic import create_manual_run
-from rabbitmq_workers.publishing import Publisher
+from rabbitmq_workers.publishing import Publisher, check_destination
 from rabbitmq_workers.testing.caller import (
     HANDLER_ERRORS,
     BorrowedLoop,
@@ -593,6 +593,8 @@ class MemoryBroker:
         self, queue: str, bodies: list[Body], histories: list[MessageResult], caller: Caller
     ) -> None:
         self._require_consumer(queue)
+        for body in bodies:
+            check_destination(body, queue)
         self._join(caller)  # Earlier messages go first.
 
         for number, body in enumerate(bodies, 1):

@@ -40,6 +40,8 @@ def rows(broker: Broker) -> list[Row]:
         ("`task.send` in a loop", 1000, partial(send, "send", 1)),
         ("`publish_async` in one `gather`", 5000, partial(send, "gather", WINDOW)),
         ("`publish_many`", 10_000, partial(send, "publish_many", WINDOW)),
+        ("`publish_many_async`", 10_000, partial(send, "publish_many_async", WINDOW)),
+        ("`task.message` in one `publish_many`", 10_000, partial(send, "message", WINDOW)),
         ("`publish_many` of 1 MB each", 20, bench.send_large),
         ("a source", 1000, partial(produce, "source", 1)),
         ("a source, in lists of 500", 10_000, partial(produce, "source_of_lists", WINDOW)),

@@ -44,6 +44,15 @@ def publish_many(count: int) -> None:
     rabbitmq_workers.publish_many([ORDER] * count, QUEUE)
 
 
+def publish_many_async(count: int) -> None:
+    asyncio.run(rabbitmq_workers.publish_many_async([ORDER] * count, QUEUE))
+
+
+def message(count: int) -> None:
+    task = App().task(QUEUE)(handle)
+    rabbitmq_workers.publish_many([task.message(ORDER) for _ in range(count)], QUEUE)
+
+
 def publish_large(count: int) -> None:
     rabbitmq_workers.publish_many(large_bodies(count), QUEUE)
 
