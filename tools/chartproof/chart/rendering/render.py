@@ -3,7 +3,7 @@
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any
 
 from chartproof.chart.chart import Chart
@@ -11,6 +11,7 @@ from chartproof.chart.helm import helm_sdk, kube_version
 from chartproof.chart.helm.helm_sdk import CrdCache, Rendered
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering import schema_errors, template_errors
+from chartproof.chart.rendering.long_texts import render_shortened
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
@@ -128,8 +129,9 @@ def render(
 def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions) -> Rendered:
     """Render `chart` to raw text. Raises ValuesError, TemplateError or InputError."""
     _check_installable(chart, options)
+    in_helm = partial(helm_sdk.render, values=values, options=options, crds=_crd_cache(chart))
     try:
-        return helm_sdk.render(chart.archive, values, options, _crd_cache(chart))
+        return render_shortened(chart.archive, in_helm)
     except helm_sdk.ValuesRefusedError as error:
         raise ValuesError(schema_errors.explain(str(error), chart)) from error
     except helm_sdk.NotUtf8Error as error:

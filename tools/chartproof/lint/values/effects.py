@@ -10,6 +10,7 @@ from typing import Any
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.long_texts import render_shortened
 from chartproof.chart.rendering.pinning import FIXED, pin
 from chartproof.chart.values import merge, with_values
 from chartproof.paths import FieldPath, dig
@@ -127,8 +128,11 @@ class Trial:
 
 
 def _lines(chart: Chart, values: Mapping[str, Any], options: RenderOptions) -> list[str] | None:
+    def render(archive: bytes) -> helm_sdk.Rendered:
+        return helm_sdk.Rendered(helm_sdk.render_templates(archive, values, options), crds={})
+
     try:
-        files = helm_sdk.render_templates(chart.archive, values, options)
+        files = render_shortened(chart.archive, render).files
     except helm_sdk.SdkError:
         return None
     return [line for text in files.values() for line in text.splitlines()]
