@@ -9,7 +9,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import cache, lru_cache
 from typing import Any, NamedTuple
 
 from chartproof.chart.case_generation.changes import (
@@ -29,15 +29,21 @@ from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import ManifestError
-from chartproof.chart.rendering.pinning import FIXED, render_pinned
+from chartproof.chart.rendering.pinning import FIXED, pin, render_pinned
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import ValuesError, render
+from chartproof.chart.rendering.render import ValuesError, as_release, render, render_files
+from chartproof.chart.rendering.template_selection import skipping
 from chartproof.chart.templates.branches import Branch
+from chartproof.chart.templates.includes import is_partial
+from chartproof.chart.templates.lexer import DEFINE
 from chartproof.errors import ChartproofError, Place
 
 NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global", "namespace"))
 """The values that, by convention, move a release to another namespace."""
+
+WORTH_SKIPPING = 500_000
+"""Skipping fewer characters of templates can cost more than it saves."""
 
 _MAX_SUSPECTS = 2
 """How many suspected changes to leave out one at a time, before bisecting for the culprit."""
@@ -76,9 +82,18 @@ class Search:
         self.choices = Choices(self.chart, self.base.values)
         self._checked_chart = with_fake_keys(self.chart)
         self._fast_chart = self._checked_chart.without_schema
-        # A release with large CRDs takes 10 MB, so keep only the latest.
+        # A large release takes several MB, so keep only the latest.
         self._render_cached = lru_cache(maxsize=16)(self._render)
+        self._preview_cached = lru_cache(maxsize=64)(self._render)
+        self._skipping = lru_cache(maxsize=2)(skipping)
+        self.is_confirmed = cache(self._is_confirmed)
+        """Tells whether a case also renders with the chart's schemas and its random functions."""
         self._files = {self.chart.locate(name): name for name in self.chart.templates}
+        self._skippable = frozenset(
+            name
+            for name, text in self.chart.templates.items()
+            if not (is_partial(name) or DEFINE.search(text))
+        )
         self._culprits = set(self._refused_guesses())
         self._refusals = 0
         self.needed = self._needed_changes()
@@ -153,6 +168,19 @@ class Search:
     def result(self, changes: Changes) -> Release | ChartproofError:
         """Render with some changes. A ValuesError means that the chart refuses them."""
         return self.accepted.get(changes) or self._render_cached(changes)
+
+    def preview(self, changes: Changes, skipped: frozenset[str]) -> Release | ChartproofError:
+        """Like `result`, but faster, because the `skipped` templates render nothing.
+
+        Those templates may refuse the values or change them, so only `result` proves anything.
+        """
+        return self._preview_cached(changes, skipped) if skipped else self.result(changes)
+
+    def unrelated(self, wanted: Iterable[str]) -> frozenset[str]:
+        """Return the templates that a preview of the `wanted` ones skips: none in a small chart."""
+        skipped = self._skippable - {*map(self.chart.stored, wanted)}
+        size = sum(len(self.chart.templates[name]) for name in skipped)
+        return skipped if size >= WORTH_SKIPPING else frozenset()
 
     def suspects(self, changes: Changes, places: Iterable[Place], text: str = "") -> list[Change]:
         """Return the changes to values that `text` names, or that the lines at `places` use."""
@@ -307,18 +335,30 @@ class Search:
     def _breaks_schema(self, changes: Changes) -> bool:
         return bool(self.choices.schema_errors(self._with_needed(changes)))
 
-    def _render(self, changes: Changes) -> Release | ChartproofError:
+    def _is_confirmed(self, changes: Changes) -> bool:
+        case = self.case(changes)
+        return render_error(self._checked_chart, case.values, case.options) is None
+
+    def _render(
+        self, changes: Changes, skipped: frozenset[str] = frozenset()
+    ) -> Release | ChartproofError:
         changes = self._with_needed(changes)
         if errors := self.choices.schema_errors(changes):
             return ValuesError(f"schema: {errors[0]}")
 
-        values = apply(self.base.values, changes)
+        chart, values, options = (
+            self._fast_chart,
+            apply(self.base.values, changes),
+            self.base.options,
+        )
         try:
             # Pin random values. Otherwise each case gets new checksums, and its workloads have to
             # be parsed and checked again.
-            release = render_pinned(
-                self._fast_chart, values, self.base.options, FIXED, trusts_refusals=True
-            )
+            if skipped:
+                part = self._skipping(pin(chart, values, FIXED), skipped)
+                release = as_release(render_files(part, values, options), chart, values, options)
+            else:
+                release = render_pinned(chart, values, options, FIXED, trusts_refusals=True)
             release.parse()
         except ChartproofError as error:
             return error.with_traceback(None)

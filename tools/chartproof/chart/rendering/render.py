@@ -111,7 +111,13 @@ def render(
     """
     values = values or {}
     options = options or RenderOptions()
-    rendered = render_files(chart, values, options)
+    return as_release(render_files(chart, values, options), chart, values, options)
+
+
+def as_release(
+    rendered: Rendered, chart: Chart, values: Mapping[str, Any], options: RenderOptions
+) -> Release:
+    """Split a chart's output into documents, in Helm's order. Raises ManifestError."""
     prefixes = _name_prefixes(chart, values, options)
 
     def documents(files: Mapping[str, str], split: _Split) -> Iterator[Manifest]:

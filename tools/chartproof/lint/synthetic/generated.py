@@ -8,7 +8,14 @@ from itertools import chain
 from typing import NamedTuple
 
 from chartproof import progress
-from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
+from chartproof.chart.case_generation.changes import (
+    Change,
+    Changes,
+    Kind,
+    fewest,
+    shrink,
+    without_guesses,
+)
 from chartproof.chart.case_generation.samples import MARKER
 from chartproof.chart.case_generation.search import (
     Failure,
@@ -26,6 +33,7 @@ from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.chart.rendering.render import render
 from chartproof.chart.rendering.template_errors import missing_template
 from chartproof.errors import ChartproofError, InputError, Place, ProblemKind
+from chartproof.kubernetes.crds import CRD
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
@@ -57,6 +65,16 @@ _SKIPPED_RULES = (
     "stateful-set-service-is-headless",
 )
 """Rules that skip generated cases, where they would only blame made-up or example values."""
+_SINGLE_OBJECT_RULES = (
+    "custom-resource-fits-its-crd",
+    "item-is-listed-once",
+    "object-fits-its-schema",
+    "object-is-valid",
+    "pod-is-valid",
+    "quantity-is-valid",
+    "yaml-key-is-unique",
+)
+"""Rules that judge an object by itself or by its CRD, so that a preview can skip the others."""
 _REFERENCE_RULES = MISSING_OBJECT_RULES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
@@ -297,25 +315,16 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
     Return None if the changes don't cause it, or if it turns out not to be the chart's mistake.
     """
 
-    def same_finding(subset: Changes) -> Finding | None:
-        release = search.result(subset)
-        if not isinstance(release, Release):
-            return None
-        look_up = _by_key(finding.rule)
-        others = dict(numbered for key in _keys(finding) for numbered in look_up(release, key)[:1])
-        return others[min(others)] if others else None
+    def is_at_same_field(release: Release) -> bool:
+        return any(other.path == finding.path for other in _same_findings(finding, release)[:1])
 
-    def is_at_same_field(subset: Changes) -> bool:
-        other = same_finding(subset)
-        return other is not None and other.path == finding.path
-
-    if same_finding(changes) is None:
+    same = _same_findings(finding, search.result(changes))
+    if not same:
         return None
 
-    suspects = search.suspects(changes, [finding.place])
-    smallest = fewest(changes, suspects, lambda subset: same_finding(subset) is not None)
+    smallest, skipped = _fewest_for_finding(search, changes, finding, same)
     case = search.case(smallest)
-    if render_error(with_fake_keys(search.chart), case.values, case.options):
+    if not search.is_confirmed(smallest):
         return None
 
     # The search pins random functions, so two random names look equal in its renders.
@@ -324,10 +333,10 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
         if not any(RULES[finding.rule].findings(unpinned)):
             return None
 
-    finding = same_finding(smallest) or finding
+    finding = next(iter(_same_findings(finding, search.result(smallest))), finding)
     if not all(_is_chart_at_fault(finding, change) for change in smallest):
         return None
-    if sets_a_false_switch(search, smallest, is_at_same_field):
+    if sets_a_false_switch(search, smallest, is_at_same_field, skipped):
         return None
     if is_copied_guess(search, smallest, finding):
         return None
@@ -340,6 +349,41 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
     if has_only_required_values and not holds_made_up_value(search.chart, finding, search.needed):
         return finding
     return with_made_up_severity(finding, smallest)
+
+
+def _same_findings(finding: Finding, result: Release | ChartproofError) -> list[Finding]:
+    """Return a render's findings that are the same problem as `finding`, in the rule's order."""
+    if not isinstance(result, Release):
+        return []
+
+    look_up = _by_key(finding.rule)
+    same = dict(numbered for key in _keys(finding) for numbered in look_up(result, key))
+    return [same[number] for number in sorted(same)]
+
+
+def _fewest_for_finding(
+    search: Search, changes: Changes, finding: Finding, same: Sequence[Finding]
+) -> tuple[Changes, frozenset[str]]:
+    """Return the fewest changes that cause a finding, and the templates that it doesn't need.
+
+    In a large chart, previews without those templates propose the changes. The whole chart must
+    confirm the proposal, and that it has no needless change.
+    """
+
+    def shows(subset: Changes, skipped: frozenset[str] = frozenset()) -> bool:
+        return bool(_same_findings(finding, search.preview(subset, skipped)))
+
+    suspects = search.suspects(changes, [finding.place])
+    sources = [other.manifest.source for other in same if other.manifest]
+    if finding.rule == "custom-resource-fits-its-crd":
+        sources += (name for name, text in search.chart.templates.items() if CRD in text)
+    skipped = search.unrelated(sources) if finding.rule in _SINGLE_OBJECT_RULES else frozenset()
+
+    if skipped and not shows(()) and shows(changes, skipped):
+        proposal = fewest(changes, suspects, lambda subset: shows(subset, skipped))
+        if shows(proposal):
+            return shrink(proposal, shows), skipped
+    return fewest(changes, suspects, shows), frozenset()
 
 
 def _is_chart_at_fault(finding: Finding, change: Change) -> bool:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from chartproof.chart.case_generation.changes import Change, Changes, Kind
 from chartproof.chart.case_generation.search import Search
 from chartproof.chart.rendering.release import Release
-from chartproof.errors import ProblemKind
+from chartproof.errors import ChartproofError, ProblemKind
 from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
 from chartproof.lint.synthetic.made_up import is_named_like_a_switch
@@ -18,18 +18,28 @@ _STAND_INS = (_TEXT, [_TEXT], {_TEXT: _TEXT}, [{_TEXT: _TEXT}], 2)
 
 
 def sets_a_false_switch(
-    search: Search, changes: Changes, has_problem: Callable[[Changes], bool] | None = None
+    search: Search,
+    changes: Changes,
+    has_problem: Callable[[Release], bool] = lambda _: False,
+    skipped: frozenset[str] = frozenset(),
 ) -> bool:
     """Return whether a problem comes from setting `true` where `false` only stands for "unset".
 
     An example is `storageClassName: false`. Such a value is no switch, because a text or a list in
     its place has an effect and avoids the problem. Without `has_problem`, the problem is a crash.
+    Previews without the `skipped` templates rule out the stand-ins that keep the problem.
     """
+
+    def is_sound(result: Release | ChartproofError) -> bool:
+        return isinstance(result, Release) and not has_problem(result)
+
     return any(
-        has_problem is None or not has_problem(others)
+        is_sound(search.preview(tried, skipped))
+        and is_sound(search.result(tried))
+        and _has_fitting_effect(search, changes, change, tried)
         for change in changes
         if change.kind is Kind.SWITCH and change.value and not _is_surely_a_switch(search, change)
-        for others in _with_stand_ins(search, changes, change)
+        for tried in _with_stand_ins(changes, change)
     )
 
 
@@ -57,18 +67,22 @@ def _is_surely_a_switch(search: Search, change: Change) -> bool:
     return is_named_like_a_switch(change.path) or "true" in compared_with
 
 
-def _with_stand_ins(search: Search, changes: Changes, switch: Change) -> Iterator[Changes]:
-    """Yield `changes` with each stand-in for `switch` that renders, has an effect and fits."""
+def _with_stand_ins(changes: Changes, switch: Change) -> Iterator[Changes]:
+    """Yield `changes` with each stand-in for `switch`."""
     others = tuple(change for change in changes if change != switch)
-    turned_off, turned_on = search.result(others), search.result(changes)
-
     for stand_in in _STAND_INS:
-        tried = (*others, Change.to(switch.path, stand_in, Kind.GUESS))
-        release = search.result(tried)
-        if not isinstance(release, Release) or str(release) == str(turned_off):
-            continue
-        if not isinstance(turned_on, Release) or _fits_in_place_of_true(release, turned_on):
-            yield tried
+        yield (*others, Change.to(switch.path, stand_in, Kind.GUESS))
+
+
+def _has_fitting_effect(search: Search, changes: Changes, switch: Change, tried: Changes) -> bool:
+    """Return whether the stand-in for `switch` in `tried` has an effect, and fits its fields."""
+    release = search.result(tried)
+    turned_off = search.result(tuple(change for change in changes if change != switch))
+    if not isinstance(release, Release) or str(release) == str(turned_off):
+        return False
+
+    turned_on = search.result(changes)
+    return not isinstance(turned_on, Release) or _fits_in_place_of_true(release, turned_on)
 
 
 def _fits_in_place_of_true(release: Release, turned_on: Release) -> bool:
