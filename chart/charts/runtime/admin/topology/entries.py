@@ -74,15 +74,12 @@ class Entries:
 
             rivals = (each for each in self._stored + self._planned if applies(each, queue, type_))
             above = [entry["priority"] + 1 for entry in rivals]
-            if not own and self._obeys_foreign_policy(queue, above):
-                continue
-
             definition = self._merge(queue, sources[queue])
             # A full dead-letter target that refused messages would hold up its sources.
             if not sources[queue]:
                 definition = _refuse_when_full(definition, body)
 
-            if definition or above:
+            if own or ((definition or above) and not self._obeys_foreign_policy(queue, above)):
                 priority = max([own.get("priority", self._desired.policy_priority), *above])
                 policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
                 yield key, {**policy, "name": key.name}
