@@ -192,6 +192,21 @@ def test_entry_never_outranks_a_queues_policy_while_it_comes_changes_and_goes(
     ]
 
 
+def test_delay_queues_of_a_queue_share_one_policy_and_stay_protected_as_leftovers(deployment):
+    policies = {"a": entry(".*", {"expires": 600_000, "overflow": "drop-head"}, 0)}
+
+    for queues in (["test"], ["test", "orders"], ["test"]):
+        deployment.upgrade({"consumer": {"queues": queues}, "policies": policies})
+
+        rows = chosen(deployment)
+        for queue in queues:
+            found = {rows[name]["policy"] for name in delay_queue_names(queue)}
+            assert found == {f"chart:amq.delay.{queue}"}
+        assert_settled(deployment)
+
+    assert obeyed(deployment, "orders.delay.6h")[1] == {"overflow": "reject-publish"}
+
+
 def test_entry_does_not_displace_the_policies_of_a_queue_that_left_the_values(deployment):
     deployment.upgrade({"consumer": {"queues": ["test", "orders"]}})
     harmful = TTL | {"expires": 600_000, "overflow": "drop-head"}

@@ -40,6 +40,8 @@ def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
     body = actual.objects[key]
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
+    if marks.is_delay_policy(key):
+        return False
     if key.kind == "binding" and _has_duplicate(key, {**actual.objects, **desired}):
         return False
     # The shared worker user's permissions are generated, not listed in the values. They are deleted

@@ -82,6 +82,9 @@ def _would_displace(change: Change, other: Change) -> bool:
     if not (is_stored and change.key.kind == other.key.kind == "policy"):
         return False
 
+    if marks.is_delay_policy(other.key):
+        return not marks.is_delay_policy(change.key) and other.key.vhost == change.key.vhost
+
     queues = (queue for _, queue, _ in marks.find_queue_policies({other.key: other.new}))
     pattern = change.new["pattern"]
     return any(each.vhost == change.key.vhost and matches(pattern, each.name) for each in queues)

@@ -17,6 +17,7 @@ from admin.common.definitions import (
     Definitions,
     Key,
     applies,
+    escape,
     is_usable,
     matches,
     of_kind,
@@ -27,8 +28,8 @@ from admin.common.findings import REFUSED, Finding
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.leftovers import placeholder
-from admin.topology.marks import queue_policy
-from admin.topology.objects import delay_target, policy_for_queue
+from admin.topology.marks import delay_policy, queue_policy
+from admin.topology.objects import DELAY_SECONDS, delay_target, policy_for_queue
 from admin.topology.routes import Routes
 
 EXCHANGE, ROUTING_KEY = "dead-letter-exchange", "dead-letter-routing-key"
@@ -58,31 +59,45 @@ class Entries:
         self._routes = Routes(exchanges, (binding for _, binding in of_kind(found, "binding")))
 
         own = {queue_policy(queue, desired.owner) for queue in self._queues} - desired.entries
+        own |= {delay_policy(queue, desired.owner) for queue in self._queues}
         policies = dict(sorted(of_kind(actual.objects, "policy")))
         self._stored = [policies[key] for key in policies if key in actual.owned and key not in own]
         self._foreign = [policies[key] for key in policies if key not in actual.owned]
         self._planned = [desired.objects[key] for key in desired.entries]
 
     def queue_policies(self) -> Iterator[tuple[Key, Body]]:
-        """Yield the policy of each queue that needs one."""
+        """Yield the policies of the queues that need one."""
         sources = self._find_sources()
+        delay_policies: dict[Key, Body] = {}
+
         for queue, body in self._queues.items():
             key, type_ = queue_policy(queue, self._desired.owner), queue_type(body)
             own = self._wanted.get(key, {})
             if key in self._desired.entries or (own and not applies(own, queue, type_)):
                 continue
 
-            rivals = (each for each in self._stored + self._planned if applies(each, queue, type_))
-            above = [entry["priority"] + 1 for entry in rivals]
             definition = self._merge(queue, sources[queue])
             # A full dead-letter target that refused messages would hold up its sources.
             if not sources[queue]:
                 definition = _refuse_when_full(definition, body)
 
-            if own or ((definition or above) and not self._obeys_foreign_policy(queue, above)):
-                priority = max([own.get("priority", self._desired.policy_priority), *above])
-                policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
+            rivals = (each for each in self._stored + self._planned if applies(each, queue, type_))
+            above = [entry["priority"] + 1 for entry in rivals]
+            if not (definition or above) or (not own and self._obeys_foreign_policy(queue, above)):
+                continue
+
+            priority = max([own.get("priority", self._desired.policy_priority), *above])
+            policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
+            if definition or not self._is_delay_queue(queue):
                 yield key, {**policy, "name": key.name}
+                continue
+
+            # Four delay queues share one policy, because RabbitMQ is slow to store many.
+            key = delay_policy(queue, self._desired.owner)
+            if priority >= delay_policies.get(key, policy)["priority"]:
+                delay_policies[key] = {**policy, "name": key.name, "pattern": _delay_pattern(queue)}
+
+        yield from delay_policies.items()
 
     def findings(self) -> Iterator[Finding]:
         """Refuse each entry that might apply to a queue, but whose pattern Python can't read."""
@@ -104,8 +119,11 @@ class Entries:
         others = (policy for policy in self._foreign if is_usable(policy, queue, type_))
         return any(all(other["priority"] >= each for each in above) for other in others)
 
+    def _is_delay_queue(self, queue: Key) -> bool:
+        return bool(delay_target(queue.name)) and queue not in self._main_queues
+
     def _may_merge(self, entry: Body, queue: Key) -> bool:
-        if delay_target(queue.name) and queue not in self._main_queues:
+        if self._is_delay_queue(queue):
             return False
 
         has_no_settings = queue in self._wanted and not self._own_settings(queue)
@@ -141,7 +159,7 @@ class Entries:
             # Workers publish to NAME.dead, even if NAME is a client's queue, or has another route.
             if queue.name.endswith(".dead"):
                 sources[queue].add(queue.name.removesuffix(".dead"))
-            if not delay_target(queue.name):
+            if not self._is_delay_queue(queue):
                 for target in self._find_targets(queue, self._merge(queue, set())) - {queue}:
                     sources[target].add(queue.name)
         return sources
@@ -156,6 +174,11 @@ class Entries:
 
         names = self._routes.find_queues(queue.vhost, exchange, key) if exchange else set()
         return {queue._replace(name=name) for name in names}
+
+
+def _delay_pattern(queue: Key) -> str:
+    """Return a pattern for a delay queue and the three others of its queue."""
+    return rf"^{escape(delay_target(queue.name))}\.delay\.({'|'.join(DELAY_SECONDS)})$"
 
 
 def _harmless_keys(entry: Body, type_: str, sources: set[str]) -> Definition:

@@ -30,6 +30,8 @@ from admin.topology.objects import delay_target
 OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
 PREFIX = "owner:"
 OWNER, APP = "x-owner", "x-app"
+DELAY_POLICY = "amq.delay."
+"""The prefix of a policy for delay queues. RabbitMQ allows no queue of such a name."""
 HOLDER, SUCCESSOR = "claim", "next"
 """The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 
@@ -115,6 +117,16 @@ def is_claim(body: Body) -> bool:
 def queue_policy(queue: Key, owner: str) -> Key:
     """Return the key of the policy that an owner gives to one queue."""
     return Key("policy", queue.vhost, f"{owner}:{queue.name}")
+
+
+def delay_policy(queue: Key, owner: str) -> Key:
+    """Return the key of the policy that a delay queue shares with the three others of its queue."""
+    return Key("policy", queue.vhost, f"{owner}:{DELAY_POLICY}{delay_target(queue.name)}")
+
+
+def is_delay_policy(key: Key) -> bool:
+    """Return whether one of a release's objects is a policy for delay queues."""
+    return key.kind == "policy" and key.name.partition(":")[2].startswith(DELAY_POLICY)
 
 
 def split_queue_policy(policy: Key) -> tuple[Key, str]:
