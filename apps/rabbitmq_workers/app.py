@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, Unpack, get_args
 
-from rabbitmq_workers import payloads
+from rabbitmq_workers import local_handlers, payloads
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.consumer_spec import ConsumerSpec, merge_consumers
 from rabbitmq_workers.dispatch import Keys
@@ -380,6 +380,7 @@ class App:
         if earlier := self.consumers.get(queue):
             spec = merge_consumers(earlier, spec)
         self.consumers[queue] = spec
+        local_handlers.register(spec)
 
 
 def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:

@@ -16,7 +16,7 @@ from random import Random
 from time import time
 from typing import NamedTuple, Protocol, Self, Unpack
 
-from rabbitmq_workers import delays
+from rabbitmq_workers import delays, local_handlers
 from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED, BackgroundPublisher
 from rabbitmq_workers.amqp.confirm import Confirm, waiting_tasks
 from rabbitmq_workers.amqp.encoding import (
@@ -28,7 +28,15 @@ from rabbitmq_workers.amqp.encoding import (
 )
 from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
-from rabbitmq_workers.message import Body, Outgoing, Payload, Properties, Publishing, TaskCall
+from rabbitmq_workers.message import (
+    Body,
+    Message,
+    Outgoing,
+    Payload,
+    Properties,
+    Publishing,
+    TaskCall,
+)
 from rabbitmq_workers.settings import load_connection, publisher_app_id, publisher_traces
 from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS
 from rabbitmq_workers.telemetry.tracing import trace_publish
@@ -120,7 +128,8 @@ class Publisher:
             UnroutableError: The message reached no queue.
             RefusedError: The broker refused the credentials, the exchange or the message.
             UnconfirmedError: The timeout has passed. The message may still have arrived.
-            BadMessageError: The body or a property is invalid. Nothing was sent.
+            BadMessageError: The body or a property is invalid, or a handler in this process would
+                read the model with other values. Nothing was sent.
             ConfigError: `MQ_URL` is not set, or another setting is invalid.
 
         Example:
@@ -317,6 +326,11 @@ class Publisher:
             )
 
         draft = draft_message(body)
+        payload = body.body if isinstance(body, Publishing) else body
+        if draft.type and not isinstance(payload, Message):  # a model or a dataclass
+            kind = draft.given.type or draft.type
+            local_handlers.check_arrival(payload, draft.body, kind, route.key, route.exchange)
+
         if draft.headers and not route.exchange and delays.read_due_time(draft.headers) > time():
             check_text("delay queue's name", max(delays.delay_queues(route.key), key=len))
         return draft
