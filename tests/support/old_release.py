@@ -42,3 +42,11 @@ def check_out(folder: Path) -> Path:
     run(["git", "-C", folder, "checkout", "--quiet", os.environ.get("OLD", FORMAT_1)])
     run(["make", "-C", folder, ".venv/runtime", f"PYTHON={sys.executable}"])
     return folder
+
+
+def old_workers_command(old: Path) -> str:
+    """Return the `workers` command of the release in the folder `old`, for a shell.
+
+    A page's commands run with today's library on PYTHONPATH, which would replace the old one.
+    """
+    return f"env -u PYTHONPATH {old}/.venv/bin/workers"

@@ -12,7 +12,12 @@ from devcluster.release.helm import Target
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.support.old_release import check_out, old_python_image, old_worker_image
+from tests.support.old_release import (
+    check_out,
+    old_python_image,
+    old_worker_image,
+    old_workers_command,
+)
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages", "node-engine")
 
@@ -80,7 +85,7 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     old_image = old_worker_image(old)
     cluster.load([old_python_image(old), old_image])
     (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))
-    user.run(f"(cd app && {old}/.venv/bin/workers values shop:app) > app.yaml")
+    user.run(f"(cd app && {old_workers_command(old)} values shop:app) > app.yaml")
 
     upgrade(user, "old/chart -f old-image.yaml --set consumer.enabled=false,producer.enabled=false")
     run_client(user, 0, "orders", "unadopted")

@@ -10,7 +10,13 @@ from tests.cluster.support.own_images import FULLNAME
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.old_release import OLD_PYTHON, check_out, old_python_image, old_worker_image
+from tests.support.old_release import (
+    OLD_PYTHON,
+    check_out,
+    old_python_image,
+    old_worker_image,
+    old_workers_command,
+)
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages", "node-engine")
 
@@ -98,7 +104,7 @@ def test_pin_without_a_wheel_is_named_and_loses_nothing(user, old):
 
 
 def install_with_backlog(user, old, options):
-    values = f"(cd app && {old}/.venv/bin/workers values shop:app)"
+    values = f"(cd app && {old_workers_command(old)} values shop:app)"
     user.run(
         f"{values} | helm install own {old}/chart -f - --wait --timeout 10m {BACKLOG} {options}"
     )

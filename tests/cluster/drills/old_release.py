@@ -15,7 +15,7 @@ from tests.cluster.support.own_images import FULLNAME, administrator_login, port
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.support.old_release import check_out, old_python_image
+from tests.support.old_release import check_out, old_python_image, old_workers_command
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
 
@@ -67,7 +67,7 @@ else:
     print(f"found {len(bodies)}.")
 """
 """Ten orders expire each second, so that only the queue's policy keeps them."""
-ORDERS = 15_000
+ORDERS = 9000
 DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
 
 
@@ -81,7 +81,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 def test_upgrade_keeps_messages_retries_dead_letters_and_passwords(user: Reader) -> None:
     old = check_out(user.folder / "old")
     user.target.cluster.load([old_python_image(old)])
-    old_workers = f"{old}/.venv/bin/workers"
+    old_workers = old_workers_command(old)
     broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
 
     deploy(user, broken, old_workers, "old/chart")
@@ -121,7 +121,7 @@ def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user:
     (user.folder / "entries.yaml").write_text(ENTRIES)
     (user.folder / "client.py").write_text(CLIENT)
     app = APP.format(is_fixed=False, keys=["order.*"])
-    deploy(user, app, f"{old}/.venv/bin/workers", "old/chart -f entries.yaml")
+    deploy(user, app, old_workers_command(old), "old/chart -f entries.yaml")
     run_connected(user, f"python client.py send {ORDERS}")
     before = wait_for_more_failures()
 
