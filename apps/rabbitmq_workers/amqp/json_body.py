@@ -16,6 +16,8 @@ from rabbitmq_workers.errors import BadMessageError
 SCALARS = {str, int, float, bool, type(None)}
 MASK = "**********"
 """What pydantic writes in place of a secret. A subclass of Secret can choose another mask."""
+UNPRINTABLE = b"<unprintable "
+"""What pydantic writes in place of a Decimal if a signal handler raises meanwhile."""
 
 
 def encode_json(payload: object, name: str) -> bytes:
@@ -28,7 +30,9 @@ def encode_json(payload: object, name: str) -> bytes:
 
     try:
         body = to_json(payload, by_alias=True)
-        if MASK.encode() not in body and not _has_own_mask(payload):
+        unprintable = body.count(UNPRINTABLE)  # The user's own text would come a second time.
+        is_damaged = unprintable and unprintable != to_json(payload).count(UNPRINTABLE)
+        if not (is_damaged or MASK.encode() in body or _has_own_mask(payload)):
             return body
         values = TypeAdapter(object).dump_python(payload, by_alias=True, warnings=False)
     except (TypeError, ValueError) as error:
@@ -40,6 +44,11 @@ def encode_json(payload: object, name: str) -> bytes:
             f"A value in {name} can't be written as JSON ({error}). {advice}"
         ) from None
 
+    if is_damaged:
+        raise BadMessageError(
+            f"A value in {name} can't be written as JSON, because an exception such as a timeout"
+            " interrupted pydantic. Python has logged that exception. Send the message again."
+        )
     if path := next(_find_masked(values, from_json(body), name), None):
         raise BadMessageError(
             f"The message has a secret in {path}, which would arrive as asterisks. Send an id with"

@@ -144,6 +144,7 @@ def test_secret_or_list_of_models_is_refused_without_quoting_it(payload: Any, er
         job(tuple[Revealed, str], (SECRET, RULER)),
         {"text": RULER},
         {"card": "****"},
+        {"log": "<unprintable Decimal object>"},
         job(Annotated[Card, PlainSerializer(Card.get_secret_value, when_used="json")], SECRET),
         job(set[Tag], {Tag(name="a")}),
         job(tuple[UUID, Decimal, date, timedelta], (UUID(int=1), "0.10", "2026-01-01", 1.5)),
@@ -161,6 +162,21 @@ def test_secret_or_list_of_models_is_refused_without_quoting_it(payload: Any, er
 )
 def test_payload_that_json_can_carry_arrives_equal(payload: Any) -> None:
     assert sent_and_read(payload) == payload
+
+
+def test_decimal_whose_writing_is_interrupted_is_not_published(monkeypatch):
+    ignored = []
+    monkeypatch.setattr("sys.unraisablehook", ignored.append)
+
+    class Interrupted(Decimal):
+        def __str__(self):
+            if not ignored:
+                raise TimeoutError  # as a signal handler can inside str()
+            return super().__str__()
+
+    with MemoryBroker() as broker, pytest.raises(BadMessageError, match="interrupted"):
+        publish({"price": Interrupted("1.10")}, "jobs")
+    assert not broker.published()
 
 
 def test_tuple_and_list_are_both_a_json_array() -> None:
