@@ -100,7 +100,8 @@ class RabbitMQBackend(BaseTaskBackend):
     def _publish(self, task: Task, result: TaskResult) -> None:
         delay = task.run_after - timezone.now() if task.run_after else None
 
-        body = Arguments(result.args, result.kwargs)  # Django has checked that these are JSON.
+        # Django has its own rules for arguments, and `publish` would apply ours to a dataclass.
+        body = {"args": result.args, "kwargs": result.kwargs}
         publish(body, task.queue_name, type=task.module_path, id=result.id, delay=delay)
         signals.task_enqueued.send(type(self), task_result=result)
 

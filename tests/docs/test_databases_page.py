@@ -586,7 +586,7 @@ def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
     django_6_shop: Shop, postgres: Postgres
 ) -> None:
     postgres.execute("insert into orders values (1, 'cup')")
-    assert "26 passed" in django_6_shop.python("-m", "pytest", "-q")
+    assert "27 passed" in django_6_shop.python("-m", "pytest", "-q")
 
     File("immediate.py", IMMEDIATE_TEST).write(django_6_shop.folder)
     command = ["django", "test", "--settings", "store.ci_settings", "immediate"]
