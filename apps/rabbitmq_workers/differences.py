@@ -99,8 +99,9 @@ def _compare(shape: Shape, sent: Any, received: Any, stage: int) -> None:
         _compare_entries(shape, sent, received, stage)
     elif isinstance(sent, ARRAYS) and isinstance(received, (*ARRAYS, Iterator)):
         _compare_items(shape, sent, received, stage)
-    elif isinstance(sent, Iterator) and shape.enter(0).is_untyped:
-        raise DifferenceError(USED_UP)
+    elif isinstance(sent, Iterator):  # Writing has used it up.
+        if shape.enter(0).is_untyped:
+            raise DifferenceError(USED_UP)
     elif stage == SECOND_TRIP and not _look_alike(sent, received):
         raise DifferenceError(CHANGED)
 

@@ -387,6 +387,7 @@ def test_ordinary_conversion_is_sent(annotation: Any, argument: object, expected
 def test_value_that_is_unequal_to_its_own_copy_is_sent() -> None:
     assert isnan(deliver(float, nan))
     assert deliver(Private, Private.model_validate({"cents": 5, "more": 1})).cents == 5
+    assert list(deliver(*model(Iterable[int], [1, 2])).value) == [1, 2]
     tensor = Annotated[Any, PlainSerializer(lambda _: 1), AfterValidator(lambda _: Tensor())]
     assert isinstance(deliver(*model(tensor, 1)).value, Tensor)
     assert deliver(*model(datetime, REPEATED_HOUR)).value.timestamp() == REPEATED_HOUR.timestamp()
