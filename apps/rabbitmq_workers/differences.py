@@ -53,8 +53,11 @@ LOST_KEY = (
 )
 USED_UP = "is an iterator, whose items could lose their types unnoticed. Pass a list instead."
 
-INPUT, IN_MODEL, SECOND_TRIP = range(3)
-"""The stages of a comparison. Only in the last is every change of a value wrong."""
+EVENT, INPUT, IN_MODEL, SECOND_TRIP = range(4)
+"""The stages of a comparison. Only in the last is every change of a value wrong.
+
+An EVENT is a whole published model, of which a handler may read only a base class.
+"""
 
 
 class DifferenceError(Exception):
@@ -64,10 +67,12 @@ class DifferenceError(Exception):
         self.subject, self.path, self.problem = subject, deque(path), problem
 
 
-def find_difference(name: str, shape: Shape, sent: object, received: object) -> str | None:
+def find_difference(
+    name: str, shape: Shape, sent: object, received: object, stage: int = INPUT
+) -> str | None:
     """Describe the first change to a value, and its cure. It quotes no value, but dict keys."""
     try:
-        _compare_at(name, shape, sent, received, INPUT)
+        _compare_at(name, shape, sent, received, stage)
     except DifferenceError as error:
         return f"{error.subject}{'.'.join(map(str, error.path))} {error.problem}"
     return None
@@ -135,10 +140,12 @@ def _compare_fields(shape: Shape, sent: Any, received: Any, stage: int) -> None:
     """Compare a model, a dataclass or a dict with the model or dataclass that it has become."""
     arrived, is_instance = _fields(received), _has_fields(sent)
     given = _fields(sent) if is_instance else _find_given(sent, type(received), arrived)
+    if stage == EVENT:
+        given = {name: given[name] for name in given if name in arrived}
     if _are_equal(given, arrived):
         return
 
-    inside = IN_MODEL if is_instance and stage == INPUT else stage
+    inside = max(stage, IN_MODEL) if is_instance else stage
     has_changed = False
     for name, value in given.items():
         if name not in arrived:
