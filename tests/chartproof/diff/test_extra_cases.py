@@ -147,6 +147,13 @@ def test_chart_that_refuses_all_values_is_said_to_be_not_compared(tmp_path: Path
     assert "no release was compared: the old chart rejects every case" in text_of(verdict)
 
 
+def test_verdict_without_a_case_does_not_claim_the_same_release(tmp_path):
+    files = {"values.yaml": VALUES, "templates/a.yaml": '{{ fail "no" }}'}
+    old, new = (write_chart(tmp_path / it, {**files, "README.md": it}) for it in ("old", "new"))
+
+    assert "the same release" not in text_of(compare_charts(old, new))
+
+
 def test_object_that_stops_following_the_namespace_override_is_shown(tmp_path: Path) -> None:
     new = TEMPLATE % (".Values.other", "c: d")
     namespace = "{{ .Values.namespaceOverride | default .Release.Namespace }}"

@@ -58,6 +58,8 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.status == str(Level.PATCH):
         summary = "files change, but the same values render the same release in the cases tried"
+        if not verdict.cases:
+            summary = "files change"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
         if verdict.without_effect:
