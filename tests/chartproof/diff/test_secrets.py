@@ -44,6 +44,33 @@ def test_secret_within_a_line_is_hidden(text: str, tmp_path: Path) -> None:
     assert "fish" not in report(tmp_path, {"templates/a.yaml": CONFIG_MAP % json.dumps(text)})
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "db:\n  password: |\n    fish1\n\n    fish1\n  host: shown1\n",
+        "- licenseKey: >-\n    fish1\n  host: shown1\n",
+        "- name: DB_PASSWORD\n  value: fish1\n- name: HOST\n  value: shown1\n",
+        "- name: 'TOKEN'\n  value: |\n    fish1\n- host: shown1\n",
+    ],
+)
+def test_secret_on_the_line_below_its_name_is_hidden(text: str, tmp_path: Path) -> None:
+    old, new = (
+        {"templates/a.yaml": CONFIG_MAP % json.dumps(it)} for it in (text, text.replace("1", "2"))
+    )
+    printed = report(tmp_path, old, new)
+    assert "fish" not in printed
+    assert "shown2" in printed
+
+
+def test_secret_of_several_lines_is_hidden_where_it_is_indented(tmp_path: Path) -> None:
+    secret = "fish1 first\nfish1 second\n"
+    files = {
+        "templates/a.yaml": SECRET % json.dumps(secret),
+        "templates/b.yaml": CONFIG_MAP % json.dumps("a:\n  fish1 first\n  fish1 second\n"),
+    }
+    assert "fish" not in report(tmp_path, files)
+
+
 @pytest.mark.parametrize(("flag", "is_shown"), [("--token", False), ("--token-file", True)])
 def test_argument_is_hidden_after_a_secret_flag(flag: str, is_shown: bool, tmp_path: Path) -> None:
     assert ("fish" in report(tmp_path, {"templates/a.yaml": POD % flag})) is is_shown

@@ -7,11 +7,23 @@ from typing import Any
 from chartproof.comparison import FieldChange
 from chartproof.kubernetes.exposed_secrets import find_secrets
 from chartproof.paths import FieldPath, Item
-from chartproof.secret_names import CREDENTIAL_NAME
+from chartproof.secret_names import CREDENTIAL_NAME, SECRET_NAME
 
 HIDDEN, HIDDEN_CHANGED = "(hidden)", "(hidden, changed)"
 _SECRET_DATA_FIELDS = ("data", "stringData")
 _SECRET_KEY = re.compile(rf"(?:{CREDENTIAL_NAME}|secret[_-]?key)$", re.IGNORECASE)
+_BELOW_ITS_NAME = re.compile(
+    rf"""
+    ^(?=[ -]*name:|.*:[ ]+[|>])  # Most lines fail this fast check.
+    (?P<label>
+        (?:[ -]*name:.*{SECRET_NAME}["']?\n)(?P<indent>[ ]*)value:  # an item of `env`
+      | (?P<outer>[ ]*)(?P<dash>-[ ])?["']?[\w.-]*{SECRET_NAME}["']?:(?=[ ]+[|>])  # a text block
+    )
+    .*(?:\n+(?(outer)(?P=outer)(?(dash)[ ][ ])|(?P=indent))[ ].*)*  # and its more indented lines
+    """,
+    re.IGNORECASE | re.MULTILINE | re.VERBOSE,
+)
+"""Matches a secret in a text of YAML whose own line doesn't name it."""
 
 
 def redacted(kind: str, change: FieldChange) -> FieldChange:
@@ -79,6 +91,7 @@ def _may_be_secret(name: str, value: str) -> bool:
 
 
 def _hide_secret_lines(text: str, key: str) -> str:
+    text = _BELOW_ITS_NAME.sub(rf"\g<label> {HIDDEN}", text)
     names_by_line = dict(find_secrets(key, text, _may_be_secret))
     if not names_by_line:
         return text

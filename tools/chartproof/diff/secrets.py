@@ -155,7 +155,9 @@ def _hide(body: Any, secrets: Secrets, is_secret: bool) -> Any:
 
 
 def without_known(text: str, secrets: Secrets) -> str:
-    """Hide the known `secrets` inside a text."""
+    """Hide the known `secrets` inside a text, even if a template has indented their lines."""
     for secret in secrets.in_text:
         text = text.replace(secret, HIDDEN)
+        if "\n" in secret.strip() and secret.split()[0] in text:
+            text = re.sub(r"\s+".join(map(re.escape, secret.split())), HIDDEN, text)
     return text
