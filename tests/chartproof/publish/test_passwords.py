@@ -90,7 +90,8 @@ def test_value_that_the_schema_restricts_is_refused(chartproof: Run) -> None:
     ("file", "settings"),
     [
         ("values-prod.yml", ""),
-        ("values-prod.yaml", "invalid: ["),
+        ("values-prod.yaml", "cases: {lost: {}}"),
+        ("envs/prod.yaml", "{environments: {files: envs/*.yaml}, cases: {lost: {}}}"),
         ("values-prod.yaml", "cases: {prod: {namespace: shop}}"),
         ("values-prod.yaml", "cases: {prod: {set: dbPassword=made-up}}"),
         ("envs/prod.yaml", "environments: {files: envs/*.yaml}"),
@@ -101,6 +102,14 @@ def test_every_file_of_an_environment_is_checked(chartproof: Run, file: str, set
     write(CHART, {file: PROD, "values-dev.yaml": "replicas: 2", "chartproof.yaml": settings})
 
     assert chartproof("package", CHART).err.startswith(f"shop/{file}:2: dbPassword goes")
+
+
+@pytest.mark.parametrize("settings", ["environments: [", "environment: {files: envs/*.yaml}"])
+def test_settings_that_may_hide_an_environment_are_refused(chartproof: Run, settings: str) -> None:
+    write(CHART, {"envs/prod.yaml": PROD, "chartproof.yaml": settings})
+
+    assert chartproof("package", CHART).err.startswith("shop/chartproof.yaml:")
+    assert not ARCHIVE.exists()
 
 
 def test_misnamed_file_of_an_environment_is_not_shipped(chartproof: Run) -> None:
@@ -171,7 +180,15 @@ def test_environment_that_gets_more_values_when_it_is_deployed_is_checked(
     assert chartproof("package", CHART).code == code
 
 
-@pytest.mark.parametrize(("values", "code"), [(PROD, 2), ("{mode: ha, existingSecret: mine}", 0)])
+@pytest.mark.parametrize(
+    ("values", "code"),
+    [
+        (PROD, 2),
+        ("url: amqp://me:hunter2@mq", 2),
+        ('conf: "port = 1\\npassword = hunter2"', 2),
+        ("{mode: ha, existingSecret: mine, url: 'amqp://mq:5672'}", 0),
+    ],
+)
 def test_environment_that_does_not_render_is_judged_by_its_names(
     chartproof: Run, values: str, code: int
 ) -> None:

@@ -17,12 +17,12 @@ from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import base_case, cases_by_name, check_names, environments_of
-from chartproof.chart.config.near_misses import find_similar
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.templates.lexer import STRING
 from chartproof.chart.values import assign, load_values, merge
 from chartproof.errors import ChartproofError, InputError
+from chartproof.kubernetes.exposed_secrets import find_secrets
 from chartproof.paths import FieldPath, dig, fields, format_path, leaves
 from chartproof.secret_names import SECRET_NAME
 
@@ -58,16 +58,14 @@ def check_no_passwords(chart: Chart) -> None:
 
 def _environment_files(folder: Path) -> Iterator[tuple[Path, Case]]:
     """Yield the files that the environments are deployed with, each with a case that uses it."""
+    environments = environments_of(folder)
+    shared = environments.shared_case(base_case(folder))
     try:
-        cases = cases_by_name(folder).values()
-    except InputError:  # Only tests need valid settings, so go by the usual names.
-        for file in find_similar(folder, "values-*.yaml"):
-            yield file, Case(file.stem, (file,))
-        return
+        cases = [*cases_by_name(folder).values()]
+    except InputError:  # Only tests need valid cases, and an unpacked subchart may lack its ci/.
+        cases = [*environments.cases(shared, ())]
 
     check_names(folder, cases)
-
-    shared = environments_of(folder).shared_case(base_case(folder))
     for case in (*cases, shared):
         if case.is_environment:
             yield from ((file, case) for file in case.files if file in (*shared.files, case.home))
@@ -110,7 +108,7 @@ class _Trace:
     def find(self, paths: Sequence[FieldPath]) -> FieldPath | None:
         """Return the first path whose value goes into a Secret. Halving saves most renders."""
         if self._original is None:
-            return next(filter(_has_secret_name, paths), None)
+            return next(filter(self._looks_secret, paths), None)
 
         replaced = self._render(paths, _STAND_INS[0])
         if replaced == self._original:
@@ -126,6 +124,10 @@ class _Trace:
         if is_copied or _has_secret_name(path) or replaced != self._render(paths, _STAND_INS[1]):
             return path
         return None
+
+    def _looks_secret(self, path: FieldPath) -> bool:
+        """Return whether a value is named like a password, or contains one, as a URL may."""
+        return _has_secret_name(path) or any(find_secrets("", str(dig(self.values, *path))))
 
     @cached_property
     def _original(self) -> set[str] | None:
