@@ -9,12 +9,12 @@ from chartproof.errors import InputError
 from tests.support.inline import write_chart
 
 
-def refused(folder, rules, old, new):
+def refused(folder, rules, old, new, kind="ConfigMap", field="data"):
     """Return the refused fields. Only the new chart has the annotation."""
 
     def write(side, annotations, data):
         metadata = {"name": "db", "annotations": annotations}
-        body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+        body = {"apiVersion": "v1", "kind": kind, "metadata": metadata, field: data}
         return write_chart(folder / side, {"templates/a.yaml": json.dumps(body, indent=1)})
 
     charts = write("old", {}, old), write("new", {"chartproof/immutable": rules}, new)
@@ -55,3 +55,31 @@ def test_items_of_a_list_in_a_file_are_paired_by_name(tmp_path, new, fields):
 def test_invalid_declaration_is_an_error(tmp_path, rules):
     with pytest.raises(InputError, match="ConfigMap/db: the annotation chartproof/immutable"):
         refused(tmp_path, rules, {}, {})
+
+
+@pytest.mark.parametrize("field", ["stringData", "data"])
+def test_string_data_of_a_secret_is_protected_under_both_names(tmp_path, field):
+    rules, old, new = f"- fields: [/{field}/user]", {"user": "ann"}, {"user": "bob"}
+    assert refused(tmp_path, rules, old, new, "Secret", "stringData") == [f"{field}.user"]
+
+
+@pytest.mark.parametrize(
+    ("rules", "hint"),
+    [
+        ("- fields: [/data/encodng]", "encoding"),
+        ("- fields: [/Data/encoding]", "data"),
+        ("- {items: /data/kafka.yaml/topic, fields: [/parts]}", "topics"),
+        ("- {items: /data/kafka.yaml/topics, fields: [/prats]}", "parts"),
+    ],
+)
+def test_mistyped_path_is_an_error(tmp_path, rules, hint):
+    data = {"encoding": "UTF8", "kafka.yaml": "topics: [{name: a, parts: 1}]"}
+    with pytest.raises(InputError, match=f"ConfigMap/db: .* Did you mean {hint}\\?"):
+        refused(tmp_path, rules, data, data)
+
+
+@pytest.mark.parametrize("field", ["locale", "shard2", "shards"])
+def test_declared_field_may_be_absent(tmp_path, field):
+    data = {"shard1": "a", "shard": "b"}
+    rules = f"- fields: [/data/shard, /data/{field}]"
+    assert refused(tmp_path, rules, data, data) == []

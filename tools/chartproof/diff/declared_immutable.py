@@ -3,7 +3,8 @@
 Only the new object needs the annotation, so it also guards the upgrade that introduces it.
 """
 
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from fnmatch import fnmatch
 from typing import Any
@@ -12,6 +13,7 @@ import jsonschema
 import yaml
 
 from chartproof import yamlio
+from chartproof.chart.config.near_misses import is_one_slip_apart
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.upgrade import Upgrade
@@ -50,6 +52,8 @@ _RULE = {
     },
 }
 _VALIDATOR = jsonschema.Draft202012Validator({"type": "array", "items": _RULE})
+_WORD = re.compile(r"\D{4,}")
+"""Shorter or numbered keys often resemble each other on purpose."""
 
 
 def find_declared_changes(upgrade: Upgrade) -> Iterator[Change]:
@@ -83,7 +87,14 @@ def _rules(resource: Resource) -> list[Rule]:
 
 def _changed_fields(pair: Pair, rule: Rule) -> Iterator[FieldPath]:
     """Yield the fields that break a rule. An item may come or go."""
-    old_items, new_items = (_items(side.body, rule) for side in pair)
+    # A rule may name a Secret's value in `stringData`, which `body` has moved into `data`.
+    bodies = [{**side.manifest.body, **side.body} for side in pair]
+    old_items, new_items = (_items(body, rule) for body in bodies)
+    items = [item for _, item in (*old_items.values(), *new_items.values())]
+    _check_spelling(pair, rule["fields"], items)
+    if "items" in rule and not items:
+        _check_spelling(pair, [rule["items"]], bodies)
+
     exceptions = rule.get("unless", {}).items()
 
     for key, (path, new) in new_items.items():
@@ -95,6 +106,24 @@ def _changed_fields(pair: Pair, rule: Rule) -> Iterator[FieldPath]:
 
         before, after = _fixed(old, rule), _fixed(new, rule)
         yield from ((*path, *it) for it in before | after if before.get(it) != after.get(it))
+
+
+def _check_spelling(pair: Pair, pointers: Sequence[str], bodies: Sequence[Any]) -> None:
+    """Raise InputError for a path that misses a key by one letter. Any other may be absent."""
+    paths = [*map(parse_pointer, pointers)]
+    for path in paths:
+        nodes = bodies
+        for step in path:
+            nodes = [*map(_parsed, nodes)]
+            keys = {str(key) for node in nodes if isinstance(node, dict) for key in node}
+            if step not in keys and _WORD.fullmatch(step):
+                for key in filter(_WORD.fullmatch, sorted(keys.difference(*paths))):
+                    if is_one_slip_apart(step.lower(), key.lower()):
+                        raise InputError(
+                            f"{pair.new.label}: the annotation {ANNOTATION} names"
+                            f" {format_pointer(path)}, but there is no {step}. Did you mean {key}?"
+                        )
+            nodes = [_child(node, step) for node in nodes]
 
 
 def _items(body: Any, rule: Rule) -> dict[str, tuple[FieldPath, Any]]:
@@ -126,8 +155,15 @@ def _fixed(item: Any, rule: Rule) -> dict[FieldPath, Any]:
 def _at(body: Any, pointer: str) -> Any:
     """Return the value at a JSON pointer, which may lead into a string with YAML or JSON."""
     for step in parse_pointer(pointer):
-        if isinstance(body, str):
-            with suppress(yaml.YAMLError):
-                body = yamlio.load(body)
-        body = dig(body, *(indexed((Item(step),), body) or (step,)))
+        body = _child(_parsed(body), step)
     return body
+
+
+def _child(node: Any, step: str) -> Any:
+    return dig(node, *(indexed((Item(step),), node) or (step,)))
+
+
+def _parsed(node: Any) -> Any:
+    with suppress(yaml.YAMLError):
+        return yamlio.load(node) if isinstance(node, str) else node
+    return node

@@ -61,10 +61,10 @@ def _resembles(name: str, expected_stem: str) -> bool:
     found, expected = (re.sub(r"[-_. ]", "", stem) for stem in (match["stem"], expected_stem))
     if expected in found:  # A longer name, such as values-a.yaml, is meant to differ.
         return found in (expected, f"{expected}s")
-    return _is_one_slip_apart(found, expected)
+    return is_one_slip_apart(found, expected)
 
 
-def _is_one_slip_apart(found: str, expected: str) -> bool:
+def is_one_slip_apart(found: str, expected: str) -> bool:
     """Return whether one letter is added, missing, wrong, or swapped with the next.
 
     Two slips would already turn chartproof into chart-prod, and values into volumes.
