@@ -73,6 +73,20 @@ def test_value_of_an_aliased_subchart_has_the_name_that_users_set(
     ]
 
 
+def test_alias_in_requirements_yaml_counts_too(tmp_path: Path) -> None:
+    files = {
+        "Chart.yaml": CHART_YAML.replace("v2", "v1"),
+        "requirements.yaml": f"dependencies: {ALIASED}",
+        "charts/sub/Chart.yaml": CHART_YAML.replace("shop", "sub"),
+    }
+    old, new = (
+        write_chart(tmp_path / port, {**files, "charts/sub/values.yaml": f"port: {port}"})
+        for port in ("80", "81")
+    )
+
+    assert [change.field for change in compare_charts(old, new).changes] == ["op.port"]
+
+
 @pytest.mark.parametrize("key", ["op", "sub"])
 def test_parents_new_default_for_one_copy_of_a_subchart_changes_only_that_copy(
     tmp_path: Path, key: str

@@ -10,6 +10,8 @@ from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.values import merge
 from chartproof.paths import fields
 
+_METADATA = ("/Chart.yaml", "/requirements.yaml")
+
 
 @lru_cache(maxsize=4)
 def aliased_defaults(chart: Chart) -> Mapping[str, Any]:
@@ -20,7 +22,7 @@ def aliased_defaults(chart: Chart) -> Mapping[str, Any]:
 def aliased_values(chart: Chart, overrides: Mapping[str, Any]) -> dict[str, Any]:
     """Merge `overrides` into the defaults of a chart, with each subchart's under its alias."""
     values = helm_sdk.merge_values(chart.archive, overrides)
-    if not any("alias:" in it for name, it in chart.files.items() if name.endswith("/Chart.yaml")):
+    if not any("alias" in it for name, it in chart.files.items() if name.endswith(_METADATA)):
         return values
 
     given = merge(chart.own_values, overrides)
