@@ -29,7 +29,8 @@ ANYTHING = Shape(Any)
 
 UNTYPED = (
     "would arrive as {1} instead of {0}, because its annotation doesn't name its type. Name the"
-    " type, as in dict[str, {0}], a TypedDict or a model, or convert the value before you send it."
+    " type in a TypedDict or a model. If all values have that type, dict[str, {0}] or list[{0}]"
+    " will do. Or convert the value before you send it."
 )
 AMBIGUOUS = (
     "would arrive as {1} instead of {0}. JSON doesn't say which member of the union it is. Narrow"
@@ -48,8 +49,8 @@ LOST_FIELD = (
     " your class in the annotation."
 )
 LOST_KEY = (
-    "wouldn't arrive as it is. Use only str keys, or annotate the keys, as in dict[{0}, str]. A"
-    " TypedDict must list every key."
+    "wouldn't arrive as it is. A TypedDict must list every key. In a dict, use only str keys, or"
+    " annotate the keys, as in dict[{0}, str]."
 )
 USED_UP = "is an iterator, whose items could lose their types unnoticed. Pass a list instead."
 

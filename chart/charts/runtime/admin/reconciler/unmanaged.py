@@ -57,7 +57,8 @@ def _kept_finding(
     sources = list_briefly(sorted({binding["source"] for binding in bindings}))
     values = " and ".join(sorted(set(map(stating_value, bindings))))
     message = f"its bindings to {sources} left the values, but still bring it messages"
-    step = f"If a values file is missing, upgrade again with it. To unbind, set {values} to {{}}"
+    step = "If a values file is missing, upgrade again with it."
+    step += f" To unbind, set {values} to {{}} in a values file"
 
     if key in leftovers:
         message = f"no longer in the values, but still bound to {sources}, so it keeps filling"
