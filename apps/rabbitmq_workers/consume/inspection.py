@@ -94,6 +94,8 @@ class Inspection:
         """True if the broker may drop a message at the delivery limit, and not dead-letter it."""
         self.delivery_limit: int | None = None
         """The limit that the worker applies itself, with `may_drop`."""
+        self.renew_from = 1
+        """The broker's delivery count from which the worker renews a message, with `may_drop`."""
         self.is_ordered = is_ordered(spec.options)
         self.needs_routing_keys = False
         """True if the broker may route a rejected message by the key that it was delivered with."""
@@ -206,6 +208,8 @@ class Inspection:
             # Renewed messages never reach a policy's limit, so the worker needs one of its own.
             ours = policy_delivery_limit(version)
             self.delivery_limit = ours if has_our_policy else DEFAULT_DELIVERY_LIMIT
+            # Our policy has a route, so one crash or shutdown needn't cost a message its place.
+            self.renew_from = 2 if has_our_policy else 1
 
     def _has_our_policy(self) -> Steps[bool]:
         """Look for the exchange of `workers definitions`. Another policy may still win."""

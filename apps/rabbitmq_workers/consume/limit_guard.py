@@ -97,12 +97,14 @@ class LimitGuard:
         count = headers.read_count(received, headers.DELIVERY_COUNT)
         if count and self._inspection.may_drop:
             self._counts[delivery.tag] = count
-        if delivery.tag not in self._counts or self._inspection.is_ordered:
+
+        renew_from = self._inspection.renew_from
+        if self._counts.get(delivery.tag, 0) < renew_from or self._inspection.is_ordered:
             otherwise()
             return
 
-        # Add 1 and not `count`, which in a dead letter includes that of its first queue.
-        carried = headers.read_count(received, headers.CARRIED_DELIVERY_COUNT) + 1
+        # Don't add `count`, which in a dead letter includes that of its first queue.
+        carried = headers.read_count(received, headers.CARRIED_DELIVERY_COUNT) + renew_from
         copy = copy_for_attempt(delivery, attempt, self._queue)
         copy.set_header(headers.CARRIED_DELIVERY_COUNT, carried)
         copy.restore_headers(delivery.properties, *headers.DEATHS)

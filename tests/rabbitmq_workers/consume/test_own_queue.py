@@ -229,6 +229,26 @@ def test_good_message_runs_after_one_failed_delivery_with_a_limit_of_one(shop, i
     assert (own.broker.depth(own.queue), own.dead_letters) == (0, 0)
 
 
+@pytest.mark.parametrize(("failures", "renewals"), [(1, 0), (2, 1)])
+def test_message_keeps_its_place_after_one_failed_delivery_with_the_definitions(
+    own, failures, renewals
+):
+    declare(own)
+    own.broker.declare(own.dead)
+    with own.broker.channel() as channel:
+        channel.exchange_declare(own.dead, "fanout")
+    sent = ["good 1", "good 2"]
+
+    with policy(own, delivery_limit=2):  # It has beaten the policy of `workers definitions`.
+        own.publish(*map(str.encode, sent))
+        fail_deliveries(own, failures)
+        worker = start(own)
+        worker.until(lambda: len(handled(worker)) == len(sent), "every message")
+
+    assert len(worker.find("renewed")) == renewals
+    assert handled(worker).index("good 1") == renewals
+
+
 def test_redelivered_message_that_cannot_be_copied_still_runs(own):
     declare(own)
     own.publish(b"good", properties=BasicProperties(headers={"padding": "x" * 130_800}))
