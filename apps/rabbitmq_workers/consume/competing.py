@@ -11,6 +11,7 @@ from rabbitmq_workers.consume.delivery import Delivery
 from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Prefetch
+from rabbitmq_workers.headers import CARRIED_DELIVERY_COUNT, read_count
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -101,8 +102,14 @@ class CompetingConsumer(Consumer):
 
     def _isolate(self, delivery: Delivery) -> None:
         self._subscription.cancel(self._acks.last_session)
-        self._to_isolate.append(delivery)
         self._is_isolating = True
+
+        # Renewed messages come back together after each crash. Reverse their order every other
+        # time, or those behind the poison message would never run.
+        if read_count(delivery.message.headers, CARRIED_DELIVERY_COUNT) % 2:
+            self._to_isolate.appendleft(delivery)
+        else:
+            self._to_isolate.append(delivery)
 
     @property
     def _may_resume(self) -> bool:

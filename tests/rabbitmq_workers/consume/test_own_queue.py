@@ -184,6 +184,19 @@ def test_crash_loop_loses_nothing_to_the_delivery_limit_of_a_policy(either, limi
     assert dead == {"crash"} or isinstance(either.broker, OldBroker)
 
 
+@pytest.mark.slow
+def test_good_messages_that_are_renewed_behind_a_crashing_one_still_run(either):
+    declare(either, x_delivery_limit=7)
+    suspected = BasicProperties(headers={"x-carried-delivery-count": 4})
+    either.publish(b"good")
+    either.publish(b"crash", b"good 1", b"good 2", properties=suspected)
+
+    while start(either, idle_exit=2, prefetch=20).exit_code():
+        either.publish(b"good")  # Other traffic widens the prefetch.
+
+    assert set(bodies(either, either.dead)) <= {b"crash"}
+
+
 @pytest.mark.parametrize(
     "variables",
     [{}, {"inspect_queue": False, "hint_dead_letters": "policy"}],
