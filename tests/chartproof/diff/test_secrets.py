@@ -100,3 +100,15 @@ def test_password_in_an_error_is_hidden(tmp_path: Path) -> None:
 )
 def test_value_under_another_name_for_a_secret_is_hidden(values: str, tmp_path: Path) -> None:
     assert "fish" not in report(tmp_path, {"values.yaml": values})
+
+
+@pytest.mark.parametrize(("kind", "is_shown"), [("Secret", False), ("ConfigMap", True)])
+@pytest.mark.parametrize("other_line", ["channel: alerts", "password: other"])
+def test_text_in_the_values_is_hidden_if_a_secret_holds_it(kind, is_shown, other_line, tmp_path):
+    data = "stringData" if kind == "Secret" else "data"
+    header = f"apiVersion: v1\nkind: {kind}\nmetadata: {{name: a}}\n"
+    files = {
+        "values.yaml": f"conf: |\n  {other_line}\n  hook: https://chat.example.com/fish1\n",
+        "templates/a.yaml": header + data + ":\n  app.yaml: {{ quote .Values.conf }}\n",
+    }
+    assert ("fish" in report(tmp_path, files)) == is_shown

@@ -67,7 +67,8 @@ def collect_secrets(
     declared = {str(value).strip() for value in (*masked, *passwords) if value}
 
     unusual = {secret for secret in rendered if not _PLAIN_WORDS.fullmatch(secret)}
-    whole = (rendered | declared) - {"", "true", "false", "True"}
+    files = {text for release in releases for text in _files_in_secrets(release)}
+    whole = (rendered | declared | files) - {"", "true", "false", "True"}
     return Secrets(whole, _longest_first(unusual | declared))
 
 
@@ -101,6 +102,13 @@ def _secrets_in(release: Release) -> Iterator[str]:
     for manifest, path in texts(release):
         if is_secret_name(_label(manifest, path)):
             yield text_at(manifest, path).strip()
+
+
+def _files_in_secrets(release: Release) -> Iterator[str]:
+    """Yield the texts of several lines that Secrets hold, whatever their keys are called."""
+    for manifest, path in texts(release):
+        if manifest.kind == "Secret" and "\n" in (text := text_at(manifest, path).strip()):
+            yield text
 
 
 def _passwords_in(values: Mapping[str, Any]) -> Iterator[Any]:

@@ -287,8 +287,8 @@ class _Comparison:
             [case.values for pair in self.environments for case in (pair.old, pair.new)],
         )
         hide = partial(without_secrets, secrets=secrets)
-        # Merging redacts single lines, after which a masked text would no longer be found.
-        if self.masks:
+        # Merging redacts single lines, after which a secret text would no longer be found.
+        if self.masks or any("\n" in text for text in secrets.whole):
             by_case = [(name, [*map(hide, own)]) for name, own in by_case]
 
         return Verdict(
