@@ -69,6 +69,20 @@ def test_forgotten_exchange_stays_bound_until_its_bindings_are_stated(deployment
     assert deployment.bindings("amq.fanout") == set()
 
 
+def test_forgotten_binding_of_a_dead_letter_exchange_stays_whatever_its_name(deployment):
+    first_file = {
+        "exchanges": {"shop.dead": {"type": "fanout"}},
+        "queues": {"orders": {"deadLetter": {"exchange": "shop.dead"}}},
+    }
+    second_file = {"queues": {"shop.dead": {"bindings": {"shop.dead": [""]}}}}
+    deployment.upgrade(merge(first_file, second_file))
+
+    findings = deployment.upgrade(first_file)
+
+    assert deployment.bindings("shop.dead") == {("shop.dead", "")}
+    assert KEPT in {finding.code for finding in findings}
+
+
 def test_forgotten_queue_fills_is_measured_and_goes_with_the_command_in_its_warning(deployment):
     deployment.upgrade(generated(orders="order.*"))
 

@@ -242,15 +242,24 @@ class _OwnershipResolver:
         }
 
         for key, binding in own.items():
-            source, destination = binding["source"], destination_of(binding)
-            is_for_dead_letters = source == destination.name and source.endswith(".dead")
-            if is_for_dead_letters or marks.is_claim(binding) or self._has_moved(destination):
-                continue
-
             is_stated = marks.stating_value(binding) in self._desired.stated_bindings
             is_duplicate = marks.route_of(binding) in self._wanted_routes
-            if not (is_stated or is_duplicate or _list_of(binding) in moved_lists):
+            if is_stated or is_duplicate or _list_of(binding) in moved_lists:
+                continue
+
+            is_obsolete = marks.is_claim(binding) or self._is_unused_dead_letter_route(binding)
+            if not (is_obsolete or self._has_moved(destination_of(binding))):
                 self._state.unstated.add(key)
+
+    def _is_unused_dead_letter_route(self, binding: Body) -> bool:
+        """Return whether a binding leads from NAME.dead to NAME.dead, which nothing routes to."""
+        exchange = Key("exchange", binding["vhost"], binding["source"])
+        if exchange.name != binding["destination"] or not exchange.name.endswith(".dead"):
+            return False
+
+        foreign = find_users(exchange, self._actual.objects) - self._actual.owned.keys()
+        users = foreign | find_users(exchange, self._state.objects)
+        return all(user.kind == "binding" for user in users)
 
     def _has_moved(self, queue: Key) -> bool:
         """Return whether another release has taken over a queue, or is about to."""
