@@ -20,6 +20,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 TTL = {"message-ttl": 1}
 ROUTE = {"dead-letter-exchange": "orders.dead"}
 OFF = {"deadLetter": {"enabled": False}}
+BACK_TO_ORDERS = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders"}
 ORDERS = {"queues": {"orders": {}}}
 
 
@@ -99,8 +100,13 @@ def assert_settled(deployment):
             {"a": entry("^(orders|failed)$", TTL | {"dead-letter-exchange": "amq.fanout"})},
             "failed",
         ),
+        (
+            {"orders": OFF, "orders-retry": OFF | {"arguments": BACK_TO_ORDERS}},
+            {"a": entry("^orders", {"dead-letter-exchange": "test.dead"})},
+            "test.dead",
+        ),
     ],
-    ids=["ttl", "catch-all", "unsupported", "custom", "other-type", "no-route", "own-route"],
+    ids=["ttl", "all", "unsupported", "custom", "other-type", "no-route", "own-route", "retry"],
 )
 def test_failed_messages_are_kept_under_an_entry(deployment, queues, policies, target):
     assert deployment.upgrade({"queues": {"orders": {}} | queues, "policies": policies}) == []
@@ -162,6 +168,51 @@ def test_queue_without_settings_keeps_an_imported_policy_that_outranks_the_entry
     deployment.upgrade({"queues": {"log": {"type": "stream"}}, "policies": policies})
 
     assert deployment.policy("log") is None
+
+
+def test_entry_that_the_queues_type_ignores_leaves_it_its_imported_policy(deployment):
+    route = {"dead-letter-exchange": "test.dead"}
+    deployment.send("PUT", "policies", "/", "old", pattern="^jobs$", definition=route)
+    policies = {"for-streams": entry(".*", {"max-age": "9D"})}
+
+    deployment.upgrade({"queues": {"jobs": OFF}, "policies": policies})
+
+    assert obeyed(deployment, "jobs") == ("old", route)
+
+
+def test_leftover_without_a_policy_keeps_the_route_that_an_entry_gave_it(deployment):
+    values = {"policies": {"a": entry("^jobs$", TTL | {"dead-letter-exchange": "test.dead"}, 0)}}
+    deployment.upgrade(values | {"queues": {"jobs": OFF}})
+    deployment.upgrade(values)
+    deployment.delete_policy("jobs")  # As 0.6.0 left it.
+
+    deployment.upgrade(values)
+
+    assert obeyed(deployment, "jobs")[1] == {"dead-letter-exchange": "test.dead"}
+    assert_settled(deployment)
+
+
+def test_dead_letters_of_a_clients_queue_are_kept_under_the_entry_that_routes_them(deployment):
+    deployment.send("PUT", "queues", "/", "theirs", durable=True)
+    queues = {"theirs-failed": OFF | {"bindings": {"amq.fanout": [""]}}}
+    policies = {"a": entry("^theirs", TTL | {"dead-letter-exchange": "amq.fanout"})}
+
+    deployment.upgrade({"queues": queues, "policies": policies})
+
+    assert "message-ttl" not in obeyed(deployment, "theirs-failed")[1]
+    assert send(deployment, "theirs") == 20
+    wait_until(lambda: deployment.depth("theirs-failed") == 20)
+    assert_settled(deployment)
+
+
+@pytest.mark.parametrize("queue", ["test", "test.dead"])
+def test_entry_may_route_dead_letters_to_a_clients_queue(deployment, queue):
+    deployment.send("PUT", "queues", "/", "theirs", durable=True)
+    route = {"dead-letter-exchange": "", "dead-letter-routing-key": "theirs"}
+
+    deployment.upgrade({"policies": {"a": entry(f"^{queue}$", route)}})
+
+    assert obeyed(deployment, queue)[1].items() >= route.items()
 
 
 def test_entry_never_outranks_a_queues_policy_while_it_comes_changes_and_goes(

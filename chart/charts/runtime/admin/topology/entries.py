@@ -34,7 +34,7 @@ from admin.topology.routes import Routes
 
 EXCHANGE, ROUTING_KEY = "dead-letter-exchange", "dead-letter-routing-key"
 LENGTHS = {"max-length", "max-length-bytes"}
-RETENTION = {*LENGTHS, "message-ttl", "max-age", "overflow", EXCHANGE, ROUTING_KEY}
+RETENTION = {*LENGTHS, "message-ttl", "max-age", "overflow"}
 """The keys with which an entry takes messages out of a queue."""
 
 Definition = dict[str, Any]
@@ -46,6 +46,7 @@ class Entries:
     def __init__(self, wanted: Definitions, desired: Desired, actual: Actual) -> None:
         self._wanted = wanted
         self._desired = desired
+        self._actual = actual.objects
 
         # A queue's type and arguments can't change, so those on the broker count.
         found = {**wanted, **actual.objects}
@@ -81,8 +82,8 @@ class Entries:
             if not sources[queue]:
                 definition = _refuse_when_full(definition, body)
 
-            rivals = (each for each in self._stored + self._planned if applies(each, queue, type_))
-            above = [entry["priority"] + 1 for entry in rivals]
+            entries = self._stored + self._planned
+            above = [entry["priority"] + 1 for entry in entries if is_usable(entry, queue, type_)]
             if not (definition or above) or (not own and self._obeys_foreign_policy(queue, above)):
                 continue
 
@@ -126,8 +127,10 @@ class Entries:
         if self._is_delay_queue(queue):
             return False
 
-        has_no_settings = queue in self._wanted and not self._own_settings(queue)
-        is_high_enough = entry["priority"] > 0 or has_no_settings
+        # A leftover whose policy loses its limits must not get those of a lower entry instead.
+        policy = queue_policy(queue, self._desired.owner)
+        is_leaving = queue not in self._wanted and policy in self._actual
+        is_high_enough = entry["priority"] > 0 or not (self._own_settings(queue) or is_leaving)
         return is_high_enough and is_usable(entry, queue, queue_type(self._queues[queue]))
 
     def _merge(self, queue: Key, sources: set[str]) -> Definition:
@@ -147,8 +150,9 @@ class Entries:
         if merged.get(EXCHANGE) != own.get(EXCHANGE) and ROUTING_KEY not in added:
             merged.pop(ROUTING_KEY, None)
 
-        if EXCHANGE in own and not self._find_targets(queue, merged) - {queue}:
-            # The entry's route reaches no other queue, so keep the one that does.
+        targets = self._find_targets(queue, merged)
+        if (EXCHANGE in own and targets <= {queue}) or (sources and targets == {queue}):
+            # The entry's route reaches no other queue, so it would lose dead letters, or loop.
             merged = own | _without(added, {EXCHANGE, ROUTING_KEY})
         return merged
 
@@ -162,15 +166,23 @@ class Entries:
             if not self._is_delay_queue(queue):
                 for target in self._find_targets(queue, self._merge(queue, set())) - {queue}:
                     sources[target].add(queue.name)
+
+        # A client's queue obeys an entry as it is.
+        for entry in (each for each in self._stored if EXCHANGE in each["definition"]):
+            for queue, body in of_kind(self._actual, "queue"):
+                if queue not in self._queues and is_usable(entry, queue, queue_type(body)):
+                    for target in self._find_targets(queue, entry["definition"]):
+                        sources[target].add(queue.name)
         return sources
 
     def _find_targets(self, queue: Key, definition: Definition) -> set[Key]:
         """Return the queues that may get a queue's dead letters under a policy."""
-        arguments = self._queues[queue]["arguments"]
+        arguments = (self._queues.get(queue) or self._actual[queue])["arguments"]
         exchange = arguments.get(f"x-{EXCHANGE}", definition.get(EXCHANGE))
         key = arguments.get(f"x-{ROUTING_KEY}", definition.get(ROUTING_KEY))
         if exchange == "":
-            return {queue._replace(name=key)} & self._queues.keys()
+            target = queue._replace(name=key)
+            return {target} if target in self._queues or target in self._actual else set()
 
         names = self._routes.find_queues(queue.vhost, exchange, key) if exchange else set()
         return {queue._replace(name=name) for name in names}
