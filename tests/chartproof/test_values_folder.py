@@ -450,8 +450,11 @@ def test_forgotten_key_gets_the_hint_among_other_charts_unlike_a_library(chartpr
     assert HINT not in chartproof("test").err
 
 
-def test_ordinary_chart_with_invalid_settings_can_still_be_packaged(chartproof: Run) -> None:
+@pytest.mark.parametrize(("settings", "code"), [("cases: {lost: {}}", 0), ("[", 2)])
+def test_ordinary_chart_with_invalid_settings_is_packaged_if_its_environments_are_known(
+    chartproof: Run, settings: str, code: int
+) -> None:
     edit("Chart.yaml", "type: library\n", "")
-    edit("chartproof.yaml", "chart: web", "[")
+    Path("shop/chartproof.yaml").write_text(settings)
 
-    assert chartproof("package", "shop", "--allow-dirty").code == 0
+    assert chartproof("package", "shop", "--allow-dirty").code == code
