@@ -2,7 +2,7 @@ apiVersion: v2
 name: rabbitmq-workers
 description: RabbitMQ, producers and consumers in one release, with at-least-once delivery
 type: application
-version: 0.6.0
+version: 0.7.0
 # The RabbitMQ release; the broker's image tag follows it.
 appVersion: "4.3.8"
 # The -0 allows vendor suffixes, as in 1.33.4-gke.1.
@@ -21,12 +21,12 @@ annotations:
   artifacthub.io/license: Apache-2.0
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
-    - {kind: fixed, description: "A producer's Job that is stopped half way no longer counts as complete"}
-    - {kind: fixed, description: "An evicted hook no longer fails an upgrade or a rollback"}
-    - {kind: added, description: "A Job takes backoffLimit, activeDeadlineSeconds and completions"}
-    - {kind: added, description: "Alerts for a failed Job, an ended source and stuck dead letters"}
-    - {kind: changed, description: "Upgrades and policies that would lose messages are refused"}
-    - {kind: security, description: "An exposed broker Service no longer exposes the metrics"}
+    - {kind: changed, description: "Pods run Python 3.15"}
+    - {kind: removed, description: "A batch is a CronJob whose runs you start, and kind: Job is refused"}
+    - {kind: added, description: "wait-empty tells when a batch has been handled"}
+    - {kind: changed, description: "An entry of policies adds to a queue's own policy instead of replacing it"}
+    - {kind: fixed, description: "A forgotten values file no longer deletes bindings or replaces passwords"}
+    - {kind: fixed, description: "A full queue without dead letters refuses new messages instead of dropping old ones"}
   artifacthub.io/images: |
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.8-management
