@@ -1,4 +1,4 @@
-"""Checks a client with the TLS settings of docs/getting-started/own-images.md."""
+"""Checks a client with the TLS settings of docs/guides/chart/clients.md."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""docs/getting-started/own-images.md, step by step on one release, with the plain pika example."""
+"""docs/getting-started/own-images.md and the guides that build on it, on one release."""
 
 from collections.abc import Iterator
 
@@ -9,6 +9,7 @@ from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.support.own_images import (
+    DEAD_LETTERS,
     FULLNAME,
     PAGE,
     WITH_GO_PRODUCER,
@@ -20,7 +21,7 @@ from tests.cluster.support.own_images import (
 )
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.guide import section
+from tests.support.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go", "packages")]
 
@@ -78,10 +79,10 @@ def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None
 
 def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
     with port_forward(user):
-        user.run_page(section(PAGE, "Dead letters"), 0, **administrator_login(user))
+        user.run_page(DEAD_LETTERS, 0, **administrator_login(user))
 
     wait_for(lambda: user.run(f"kubectl logs --tail=-1 {CONSUMERS}").count("invalid JSON") == 2)
-    wait_for(lambda: "own-images.md#dead-letters" in user.run(DOCTOR))
+    wait_for(lambda: "queues.md#read-dead-letters-from-your-own-machine" in user.run(DOCTOR))
 
 
 def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader) -> None:
@@ -102,10 +103,11 @@ def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader
 
 
 def test_new_password_reaches_the_restarted_pods(user: Reader) -> None:
-    user.run_page(section(PAGE, "Change the password"))
+    guide = section(read_page("guides/chart/secrets.md"), "A custom image's password")
+    user.run_page(guide)
 
     wait_for_messages_in_three_consumers(user)
-    assert f"`{consumer_url(user)}`" in section(PAGE, "Change the password")
+    assert f"`{consumer_url(user)}`" in guide
 
 
 def test_helm_test_passes_with_a_warning_of_a_queue_that_is_not_durable(user: Reader) -> None:
@@ -119,7 +121,7 @@ def test_helm_test_passes_with_a_warning_of_a_queue_that_is_not_durable(user: Re
 
 
 def test_messages_flow_again_after_tls_is_turned_on(user: Reader) -> None:
-    user.run_page(section(PAGE, "Turn on TLS"))
+    user.run_page(section(read_page("guides/chart/clients.md"), "TLS"))
 
     wait_for_messages_in_three_consumers(user)
     assert consumer_url(user).startswith("amqps://")

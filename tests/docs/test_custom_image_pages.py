@@ -1,4 +1,4 @@
-"""The values files of own-images.md and clients.md, rendered together as the release `own`."""
+"""The docs' values files for custom images, rendered together as the release `own`."""
 
 from typing import Any
 
@@ -13,7 +13,12 @@ from tests.chart.support.workers import pod
 from tests.support.commands import inline_code
 from tests.support.guide import read_files, read_page, section
 
-FILES = read_files("getting-started/own-images.md") | read_files("guides/chart/clients.md")
+FILES = (
+    read_files("getting-started/own-images.md")
+    | read_files("guides/chart/clients.md")
+    | read_files("guides/chart/pods.md")
+    | read_files("guides/workers/batches.md")
+)
 RECIPES = ("own.yaml", "credentials.yaml", "http.yaml", "uploads.yaml")
 WORKERS = ("producer", "consumer")
 
@@ -97,7 +102,7 @@ def test_each_worker_mounts_the_uploads_for_its_own_group(own: Release, worker: 
 def test_scheduled_image_gets_the_workers_url_and_meets_the_restricted_standard(
     chart: Chart,
 ) -> None:
-    release = render_recipes(chart, yaml.safe_load(FILES["nightly.yaml"]))
+    release = render_recipes(chart, yaml.safe_load(FILES["export.yaml"]))
     job = release.get("CronJob", "export").body["spec"]["jobTemplate"]["spec"]
     spec = job["template"]["spec"]
 

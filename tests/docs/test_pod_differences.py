@@ -1,4 +1,4 @@
-"""The table in own-images.md has every way in which the chart's pod restricts a custom image."""
+"""The table in pods.md has every way in which the chart's pod restricts a custom image."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -41,7 +41,7 @@ class Row:
 
 
 def read_rows() -> list[Row]:
-    text = section(read_page("getting-started/own-images.md"), "How our pod differs from yours")
+    text = section(read_page("guides/chart/pods.md"), "How our pod differs from yours")
     _header, _rule, *lines = (line for line in text.splitlines() if line.startswith("|"))
 
     rows = []

@@ -36,7 +36,7 @@ Usage: root
             {{ $name }} is a {{ $queue.type }} queue.
           {{- if and $isPriority (gt (int $value) 31) }}
             Set queues.{{ $name }}.type to classic, because a quorum queue treats all priorities from 31
-            up as equal. See docs/getting-started/own-images.md#priorities
+            up as equal. See docs/guides/chart/clients.md#priorities
           {{- else }}
             Remove it{{ if $isPriority }}, since a quorum queue has 32 priorities without it{{ end }}.
             {{- if hasPrefix "queueDefaults." $path }}

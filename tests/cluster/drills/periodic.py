@@ -128,8 +128,8 @@ channel.basic_publish("", os.environ["MQ_QUEUE"], b"exported", mandatory=True)
 
 def test_custom_image_runs_on_a_schedule(cluster: NodeCluster, tmp_path: Path) -> None:
     user = reader(cluster, "own-schedule", tmp_path)
-    files = read_files("getting-started/own-images.md")
-    values = merge(yaml.safe_load(files["own.yaml"]), yaml.safe_load(files["nightly.yaml"]))
+    files = read_files("getting-started/own-images.md") | read_files("guides/workers/batches.md")
+    values = merge(yaml.safe_load(files["own.yaml"]), yaml.safe_load(files["export.yaml"]))
     # The worker image has pika, so it stands in for the reader's image.
     image = yaml.safe_load(worker_image_values(cluster).read_text())["workerDefaults"]["image"]
     export = {"image": image, "command": ["python3", "-c", EXPORT], "schedule": "* * * * *"}

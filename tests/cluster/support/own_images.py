@@ -20,6 +20,9 @@ from tests.support.make import make
 from tests.support.tools import KUBECTL
 
 PAGE = read_page("getting-started/own-images.md")
+DEAD_LETTERS = section(
+    read_page("guides/chart/queues.md"), "Read dead letters from your own machine"
+)
 FULLNAME = "own-rabbitmq-workers"
 GO_IMAGE = "my-producer:go"
 WITH_GO_PRODUCER = "--set producer.image.tag=go"
@@ -77,7 +80,7 @@ def queue_types(user: Reader) -> dict[str, str]:
 @contextmanager
 def port_forward(user: Reader) -> Iterator[None]:
     """Run the page's `kubectl port-forward`, as in a second terminal."""
-    (line,) = (line for line in shell_lines(PAGE) if "port-forward" in line)
+    (line,) = (line for line in shell_lines(DEAD_LETTERS) if "port-forward" in line)
     command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *line.split()[1:]]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
@@ -90,6 +93,6 @@ def port_forward(user: Reader) -> Iterator[None]:
 
 def administrator_login(user: Reader) -> dict[str, str]:
     """Return the variables with which the page connects `workers` to the forwarded port."""
-    exports = [line for line in shell_lines(PAGE) if line.startswith("export MQ_")]
+    exports = [line for line in shell_lines(DEAD_LETTERS) if line.startswith("export MQ_")]
     url, password = user.run("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
     return {"MQ_URL": url, "MQ_PASSWORD": password}
