@@ -1,4 +1,4 @@
-"""The tutorial "Test your values" works as written, against a chart repository on loopback."""
+"""The tutorial "Test your values" and its guides work, against a chart repository on loopback."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -8,7 +8,7 @@ import pytest
 from chartproof import yamlio
 from chartproof.publish.package import package
 from tests.support.clones import REPOSITORY, git
-from tests.support.guide import check_page, follow, read_page, section
+from tests.support.guide import check_page, follow, read_files, read_page, section
 from tests.support.helm import homes
 from tests.support.publishing_pages import WEB
 from tests.support.tools import HELM4
@@ -22,11 +22,12 @@ FIRST_STEPS = (
     "Take the snapshots",
     "Check each pull request",
 )
+PAGES = ("getting-started/test-your-values.md", "guides/chart/code.md", "guides/chart/gitops.md")
 
 
 @pytest.fixture(scope="module")
 def page(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """Publish two versions of our chart, and provide the page with their repository's address."""
+    """Publish two versions of our chart, and provide the pages with their repository's address."""
     folder = tmp_path_factory.mktemp("published")
     with serving() as site:
         names = {}
@@ -36,7 +37,7 @@ def page(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
             names[version] = archive.name
 
         site.pages["/index.yaml"] = index(names, "rabbitmq-workers")
-        yield read_page("getting-started/test-your-values.md").replace(f"http://{WEB}", site.url)
+        yield "".join(map(read_page, PAGES)).replace(f"http://{WEB}", site.url)
 
 
 @pytest.fixture
@@ -86,9 +87,11 @@ def test_reader_gets_from_an_empty_folder_to_deploying_what_was_tested(
     assert not any(check_page(section(page, "Upgrade the chart"), project))
     check_deployment(section(page, "Deploy what you tested"), project)
 
-    check_deployment(section(page, "Add your Python workers"), project)
+    app = read_files("guides/workers/without-the-chart.md")["orders.py"]
+    (project / "orders.py").write_text(app)
+    check_deployment(section(page, "Test the generated values"), project)
     snapshots = project.glob("tests/shop/snapshots/prod/*")
-    assert any('print("booked", order)' in file.read_text() for file in snapshots)
+    assert any('print("booked", order' in file.read_text() for file in snapshots)
 
 
 def test_wrapper_chart_for_argo_cd_and_flux_gets_its_nested_values(
@@ -96,7 +99,7 @@ def test_wrapper_chart_for_argo_cd_and_flux_gets_its_nested_values(
 ) -> None:
     git(project, "init")
 
-    assert check_page(section(page, "With Argo CD or Flux"), project) == [0, 0, 0, 0]
+    assert check_page(section(page, "Test what you deploy"), project) == [0, 0, 0, 0]
 
     (broker,) = project.glob("tests/wrapper/snapshots/prod/*broker-statefulset.yaml")
     assert yamlio.load(broker.read_text())["spec"]["replicas"] == 3
