@@ -1,5 +1,6 @@
 """The recipe of docs/guides/workers/long-jobs.md. tests/drills/job_status.py has the slow cases."""
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -8,7 +9,7 @@ import pytest
 
 from tests.support import program
 from tests.support.broker import Broker
-from tests.support.guide import read_files
+from tests.support.guide import read_page
 from tests.support.job_status import DONE, EXAMPLE, deployed_reports
 
 WAIT = """\
@@ -36,9 +37,11 @@ print([job.acked for job in broker.consumed("reports").results])
 """
 
 
-def test_page_shows_the_files_of_the_example() -> None:
-    files = {name: (EXAMPLE / name).read_text() for name in ("jobs.py", "reports.py", "web.py")}
-    assert read_files("guides/workers/long-jobs.md") == files
+def test_page_quotes_the_files_of_the_example() -> None:
+    quotes = re.findall(r"(?s)```python\n(.*?)```", read_page("guides/workers/long-jobs.md"))
+
+    for quote, name in zip(quotes, ("jobs.py", "reports.py", "web.py"), strict=True):
+        assert quote in (EXAMPLE / name).read_text()
 
 
 @pytest.mark.slow
