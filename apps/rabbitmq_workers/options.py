@@ -201,7 +201,7 @@ def check_conflicts(queue: str, options: QueueOptions) -> None:
         )
 
 
-def is_ordered(options: QueueOptions) -> bool:
+def is_strictly_ordered(options: QueueOptions) -> bool:
     """Return True if no message of the queue may overtake another."""
     return options["single_active_consumer"] and options["concurrency"] == 1
 

@@ -24,7 +24,7 @@ class CompetingConsumer(Consumer):
     limit too.
     """
 
-    keeps_order = False
+    is_single_active = False
 
     def __init__(
         self,

@@ -67,7 +67,8 @@ class Consumer(SessionListener, ABC):
     `CompetingConsumer` and `SingleActiveConsumer` add what depends on the kind of queue.
     """
 
-    keeps_order: ClassVar[bool]
+    is_single_active: ClassVar[bool]
+    """True if the queue has a single active consumer, whatever its concurrency."""
 
     def __init__(
         self,
@@ -89,7 +90,7 @@ class Consumer(SessionListener, ABC):
 
         self._acks = Acks(options["prefetch"], settings.audit)
         self.scheduler = RetryScheduler(
-            self.queue, self._acks, sender, self.keeps_order, self._runs_may_overlap
+            self.queue, self._acks, sender, self.is_single_active, self._runs_may_overlap
         )
         self._inspection = Inspection(settings.handler, runner.spec)
         self._failures = FailurePath(
@@ -426,7 +427,7 @@ class Consumer(SessionListener, ABC):
         """
         policy = self._dispatcher.policy(batch[0].handler)
         if not self._draining:
-            self._advance(Split(self.queue, batch, policy, self.keeps_order))
+            self._advance(Split(self.queue, batch, policy, self.is_single_active))
             return
 
         for outcome in batch:

@@ -23,7 +23,7 @@ from rabbitmq_workers.consume.definitions import (
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
-from rabbitmq_workers.options import is_ordered
+from rabbitmq_workers.options import is_strictly_ordered
 from rabbitmq_workers.telemetry import logs
 
 DEFAULT_DELIVERY_LIMIT = 20
@@ -96,7 +96,7 @@ class Inspection:
         """The limit that the worker applies itself, with `may_drop`."""
         self.renew_from = 1
         """The broker's delivery count from which the worker renews a message, with `may_drop`."""
-        self.is_ordered = is_ordered(spec.options)
+        self.is_strictly_ordered = is_strictly_ordered(spec.options)
         self.needs_routing_keys = False
         """True if the broker may route a rejected message by the key that it was delivered with."""
         self.leaves_to_broker = spec.options["dead_letters"] != "worker"
@@ -202,9 +202,9 @@ class Inspection:
         has_our_policy = yield from self._has_our_policy()
         if self.delivery_limit == 0:
             self._warn("unprotected", ZERO_LIMIT)
-        elif self.is_ordered and not has_our_policy:
+        elif self.is_strictly_ordered and not has_our_policy:
             self._warn("unprotected", ORDER_OR_LIMIT)
-        elif not self.is_ordered and found.get("x-delivery-limit") is None:
+        elif not self.is_strictly_ordered and found.get("x-delivery-limit") is None:
             # Renewed messages never reach a policy's limit, so the worker needs one of its own.
             ours = policy_delivery_limit(version)
             self.delivery_limit = ours if has_our_policy else DEFAULT_DELIVERY_LIMIT
@@ -244,7 +244,7 @@ class Inspection:
 
     def _loses_order(self, found: dict[str, Any], version: Version) -> Steps[bool]:
         """Return True if the queue is ordered, but would put a nacked message at its tail."""
-        if version >= (4, 3) or not self.is_ordered or _find_limit(found, version):
+        if version >= (4, 3) or not self.is_strictly_ordered or _find_limit(found, version):
             return False
         if (yield from self._has_our_policy()):
             return False

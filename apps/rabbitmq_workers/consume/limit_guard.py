@@ -99,7 +99,7 @@ class LimitGuard:
             self._counts[delivery.tag] = count
 
         renew_from = self._inspection.renew_from
-        if self._counts.get(delivery.tag, 0) < renew_from or self._inspection.is_ordered:
+        if self._counts.get(delivery.tag, 0) < renew_from or self._inspection.is_strictly_ordered:
             otherwise()
             return
 

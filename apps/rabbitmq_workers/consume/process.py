@@ -23,7 +23,7 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import LifespanError
-from rabbitmq_workers.options import is_ordered
+from rabbitmq_workers.options import is_strictly_ordered
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
@@ -218,7 +218,7 @@ class ConsumerProcess:
 def consumer_class(spec: ConsumerSpec) -> type[Consumer]:
     """Return the kind of consumer that a queue needs."""
     options = spec.options
-    if is_ordered(options) and options["batch"] > 1:
+    if is_strictly_ordered(options) and options["batch"] > 1:
         return OrderedBatchConsumer
     return SingleActiveConsumer if options["single_active_consumer"] else CompetingConsumer
 

@@ -90,7 +90,7 @@ class Reporter:
         """True once the worker has given up on its handlers and cancels them."""
         self.policy = RetryPolicy(options)
         self._handler = handler
-        self._keeps_order = options["single_active_consumer"]
+        self._is_single_active = options["single_active_consumer"]
         self._origin = logs.handler_fields(queue, handler)
         self._package = re.split(r"[.:]", settings.handler)[0]
         self._is_dev = settings.is_dev
@@ -178,7 +178,7 @@ class Reporter:
             return
 
         fields: dict[str, Any] = {**self._origin, "size": len(batch), "detail": failure.detail}
-        is_error = self._keeps_order and failure.result in ERRORS
+        is_error = self._is_single_active and failure.result in ERRORS
         if is_error and self.allow_traceback(failure.cause, batch[0].attempt):
             logs.event("batch_failed", logging.ERROR, failure.error, failure.traceback, **fields)
             return

@@ -96,20 +96,20 @@ class Split:
     """Runs the messages of a failed batch again, one after another, within the same attempt.
 
     After FAILURES_IN_A_ROW, the remaining messages fail with the batch's error, without running.
-    But a message is never dead-lettered without having run alone. With `keeps_order`, only the
+    But a message is never dead-lettered without having run alone. With `is_single_active`, only the
     messages about to be dead-lettered run, since any other could overtake one that fails.
     """
 
     def __init__(
-        self, queue: str, outcomes: list[Outcome], policy: RetryPolicy, keeps_order: bool
+        self, queue: str, outcomes: list[Outcome], policy: RetryPolicy, is_single_active: bool
     ) -> None:
         self.waiting = deque(outcomes)
         self._queue = queue
         self._policy = policy
-        self._max_failures = 0 if keeps_order else FAILURES_IN_A_ROW
+        self._max_failures = 0 if is_single_active else FAILURES_IN_A_ROW
         self._failures = 0
 
-        if not keeps_order:
+        if not is_single_active:
             # Start further along in each attempt. Otherwise bad messages at the front would keep
             # the same good ones from ever running.
             self.waiting.rotate(-FAILURES_IN_A_ROW * (outcomes[0].delivery.attempt - 1))

@@ -64,7 +64,7 @@ class RetryScheduler:
     """Copies a message into a delay queue, and acknowledges the original after the confirm.
 
     The copy's headers hold the attempt's number and due time. The copy comes back at the tail of
-    the queue, so it holds up no other message. With `keeps_order`, a retry waits in the worker
+    the queue, so it holds up no other message. With `is_single_active`, a retry waits in the worker
     instead, and so keeps its place.
 
     With `runs_may_overlap`, periodic runs also wait here for their handler. Such a run's copy
@@ -72,16 +72,16 @@ class RetryScheduler:
     """
 
     def __init__(
-        self, queue: str, acks: Acks, sender: Sender, keeps_order: bool, runs_may_overlap: bool
+        self, queue: str, acks: Acks, sender: Sender, is_single_active: bool, runs_may_overlap: bool
     ) -> None:
         self.keep_in_place: Callable[[Delivery, ScheduledAttempt], None] = partial(
             self._wait, may_copy=False
         )
-        """How a retry waits with `keeps_order`. `OrderedBatchConsumer` replaces this function."""
+        """How a retry waits if `is_single_active`. `OrderedBatchConsumer` replaces it."""
         self.keeps_routing_keys = False
         """True if no copy may replace a routing key, so such messages wait in the worker."""
         self._runs_may_overlap = runs_may_overlap
-        self._keeps_order = keeps_order
+        self._is_single_active = is_single_active
         self._queue = queue
         self._acks = acks
         self._sender = sender
@@ -150,10 +150,13 @@ class RetryScheduler:
     def postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a message wait until its attempt is due.
 
-        With `keeps_order`, it waits in the worker only if this worker scheduled the attempt. Any
-        publisher can set the due-time header, and must not be able to block the queue with it.
+        With `is_single_active`, it waits in the worker only if this worker scheduled the attempt.
+        Any publisher can set the due-time header, and must not be able to block the queue with it.
         """
-        if self._keeps_order and self._attempts.get(identity(delivery.as_received())) == attempt:
+        if (
+            self._is_single_active
+            and self._attempts.get(identity(delivery.as_received())) == attempt
+        ):
             self.keep_in_place(delivery, attempt)
         elif self._must_keep_key(delivery):
             self._holds_more = True

@@ -12,7 +12,7 @@ class SingleActiveConsumer(Consumer):
     those that this worker still holds.
     """
 
-    keeps_order = True
+    is_single_active = True
 
     def begin(self, session: Session) -> None:
         """Subscribe, and keep pika from cancelling the subscription when the session closes."""

@@ -18,7 +18,7 @@ from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry, UnknownTypeError, acts_as
 from rabbitmq_workers.message import Message, Result
-from rabbitmq_workers.options import is_ordered
+from rabbitmq_workers.options import is_strictly_ordered
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.testing.caller import Caller
 from rabbitmq_workers.testing.capture import as_delivered, as_received
@@ -126,8 +126,8 @@ class MemoryConsumer:
         consumer = consumer.resolve()
         self._queue = consumer.queue
         self._is_async = consumer.is_async
-        self._keeps_order = consumer.options["single_active_consumer"]
-        self._is_ordered = is_ordered(consumer.options)
+        self._is_single_active = consumer.options["single_active_consumer"]
+        self._is_strictly_ordered = is_strictly_ordered(consumer.options)
         self._batch = consumer.options["batch"]
         self._dead_letter_route = consumer.dead_letter_route
         self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
@@ -175,10 +175,10 @@ class MemoryConsumer:
             return
 
         split = Split(
-            self._queue, shared, self._dispatcher.policy(shared[0].handler), self._keeps_order
+            self._queue, shared, self._dispatcher.policy(shared[0].handler), self._is_single_active
         )
         while True:
-            step = split.advance(awaits_retry=self._is_ordered and has_retry)
+            step = split.advance(awaits_retry=self._is_strictly_ordered and has_retry)
             has_retry |= self._settle_all(step.failed)
             if step.behind_retry:
                 self.ready.restore_order(step.behind_retry)
@@ -192,7 +192,7 @@ class MemoryConsumer:
     def _settle_all(self, outcomes: list[Outcome]) -> bool:
         """Record attempts, and queue their retries. Returns True if there are any."""
         retries = [retry for outcome in outcomes if (retry := self._settle(outcome))]
-        if self._keeps_order and retries:
+        if self._is_single_active and retries:
             self.ready.restore_order(retries)
         else:
             for retry in retries:

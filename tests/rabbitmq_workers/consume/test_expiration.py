@@ -22,14 +22,14 @@ def attempts(worker):
 
 
 @needs_broker
-@pytest.mark.parametrize("is_ordered", [False, True])
+@pytest.mark.parametrize("is_single_active", [False, True])
 def test_message_whose_retry_would_be_late_is_a_dead_letter_until_it_is_redriven(
-    harness, is_ordered
+    harness, is_single_active
 ):
     harness.declare_delay_queues()
     harness.publish(b"flaky", properties=BasicProperties(expiration="300000"))
 
-    worker = start(harness, backoff=600, single_active_consumer=is_ordered)
+    worker = start(harness, backoff=600, single_active_consumer=is_single_active)
 
     line = worker.until(lambda: worker.find("dead_lettered"), "a dead letter", 20)[0]
     assert line["detail"].startswith("Expired: ")

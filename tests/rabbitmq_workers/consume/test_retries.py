@@ -59,11 +59,11 @@ def dead_rows(consumed: Consumed) -> list[str]:
 @pytest.mark.parametrize("error", [ValueError("constraint"), Reject("constraint"), Retry(after=1)])
 @pytest.mark.parametrize("retries", [0, 2])
 @pytest.mark.parametrize("bad", [["17"], ["0", "1", "2", "3", "49"]])
-@pytest.mark.parametrize("is_ordered", [False, True])
+@pytest.mark.parametrize("is_single_active", [False, True])
 def test_only_the_bad_rows_of_a_batch_become_dead_letters(
-    error: Exception, retries: int, bad: list[str], is_ordered: bool
+    error: Exception, retries: int, bad: list[str], is_single_active: bool
 ) -> None:
-    consumed, _ = store(bad, error, retries=retries, single_active_consumer=is_ordered)
+    consumed, _ = store(bad, error, retries=retries, single_active_consumer=is_single_active)
     assert dead_rows(consumed) == bad
 
 

@@ -78,17 +78,17 @@ class ConsumerMachine(RuleBasedStateMachine):
         concurrency=st.integers(1, 4),
         retries=st.integers(0, 2),
         backoff=st.sampled_from([0, 0.2]),
-        keeps_order=st.booleans(),
+        is_single_active=st.booleans(),
         is_own_queue=st.booleans(),
     )
     def configure(
-        self, handler: str, keeps_order: bool, is_own_queue: bool, **variables: Any
+        self, handler: str, is_single_active: bool, is_own_queue: bool, **variables: Any
     ) -> None:
         self.variables = {"handler": f"scripted:{handler}", "timeout": 1, **variables}
         arguments = {"x_queue_type": "quorum", "x_delivery_limit": DELIVERY_LIMIT}
         if handler == "handle_batch":
             self.variables["batch"] = 4
-        if keeps_order:
+        if is_single_active:
             self.variables |= {"single_active_consumer": True, "concurrency": 1}
             arguments["x_single_active_consumer"] = True
 

@@ -172,16 +172,16 @@ def test_error_of_a_batch_is_raised_even_if_each_message_succeeds_alone() -> Non
         broker.deliver("q", ["one", "two"])
 
 
-@pytest.mark.parametrize(("is_ordered", "expected"), [(False, "aba"), (True, "aab")])
+@pytest.mark.parametrize(("is_single_active", "expected"), [(False, "aba"), (True, "aab")])
 def test_retry_keeps_its_place_only_on_a_single_active_queue(
-    is_ordered: bool, expected: str, log: list[str]
+    is_single_active: bool, expected: str, log: list[str]
 ) -> None:
     def handle(body: str) -> None:
         log.append(body)
         if log == ["a"]:
             raise Retry
 
-    deliver(handle, ["a", "b"], single_active_consumer=is_ordered)
+    deliver(handle, ["a", "b"], single_active_consumer=is_single_active)
     assert "".join(log) == expected
 
 

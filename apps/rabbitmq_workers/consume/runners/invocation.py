@@ -21,7 +21,7 @@ from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.errors import Reject, acts_as
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.options import DEFAULT_TIMEOUT, is_ordered
+from rabbitmq_workers.options import DEFAULT_TIMEOUT, is_strictly_ordered
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
@@ -46,7 +46,7 @@ class Dispatcher:
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self._table = spec.create_table()
-        self._is_ordered = is_ordered(spec.options)
+        self._is_strictly_ordered = is_strictly_ordered(spec.options)
         self.invocations = {
             handler.name: Invocation(settings, spec.queue, handler, loop)
             for handler in self._table.handlers
@@ -74,7 +74,7 @@ class Dispatcher:
             if handler := self._table.find(message):
                 invocation = self.invocations[handler.name]
                 taken.append(message)
-            elif self._is_ordered and len(messages) > 1:
+            elif self._is_strictly_ordered and len(messages) > 1:
                 return Route(invocation, [], _run_each_alone(self._unclaimed, messages))
             else:
                 refused |= self._unclaimed.report([message], self._table.explain(message))
@@ -112,7 +112,7 @@ class Invocation:
         self._signature = spec.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
-        self._is_ordered = is_ordered(spec.options)
+        self._is_strictly_ordered = is_strictly_ordered(spec.options)
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._loop = loop
         self._spans = Spans(queue) if settings.trace else None
@@ -205,7 +205,7 @@ class Invocation:
             try:
                 call.payloads.append(decode(message))
             except BaseException as error:  # A validator may raise anything.
-                if self._is_ordered and len(messages) > 1 and not acts_as(error, Reject):
+                if self._is_strictly_ordered and len(messages) > 1 and not acts_as(error, Reject):
                     return Call([], []), _run_each_alone(self.reporter, messages)
                 failures |= self.reporter.report([message], error)
             else:
