@@ -8,8 +8,8 @@ import pytest
 
 from chartproof import yamlio
 from chartproof.chart.case_generation.changes import (
-    Change,
     Kind,
+    ValueChange,
     apply,
     format_options,
     is_generated,
@@ -333,7 +333,9 @@ def test_waiver_names_a_generated_case_by_its_options(tmp_path: Path) -> None:
 @pytest.mark.parametrize("version", HELMS)
 def test_printed_options_give_plain_helm_the_same_values(tmp_path: Path, version: str) -> None:
     values = [True, 3, "3", "true", "a,b", "{a}", "a b", "$(id)", "a\nb", [{"a": "b,c"}], {"a": 1}]
-    changes = [Change.to(("a.b", f"c{n}"), value, Kind.GUESS) for n, value in enumerate(values)]
+    changes = [
+        ValueChange.to(("a.b", f"c{n}"), value, Kind.GUESS) for n, value in enumerate(values)
+    ]
     write_chart(tmp_path / "chart", {"templates/a.yaml": config_map("{{ toJson .Values }}")})
 
     helm = Helm(HELMS[version], tmp_path / "helm")

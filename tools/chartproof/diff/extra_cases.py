@@ -9,7 +9,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
+from chartproof.chart.case_generation.changes import (
+    Kind,
+    ValueChange,
+    ValueChanges,
+    fewest,
+    without_guesses,
+)
 from chartproof.chart.case_generation.goals import changes_for, combine
 from chartproof.chart.case_generation.search import Search, failure_key, generate, render_error
 from chartproof.chart.chart import Chart
@@ -155,13 +161,13 @@ class ExtraCases:
             yield from self._smallest_cases(after, without_guesses(changes))
             yield from self._smallest_cases(after, changes)
 
-    def _changes_reaching_new_lines(self, before: Search, after: Search) -> Iterator[Changes]:
+    def _changes_reaching_new_lines(self, before: Search, after: Search) -> Iterator[ValueChanges]:
         known = set(before.choices.paths)
         goals = after.goals(self._new_lines.branches)
         for goal in combine(goal for goal in goals if goal.keys() <= known):
             yield before.fit(changes_for(goal))
 
-    def _smallest_cases(self, search: Search, changes: Changes) -> Iterator[ExtraCase]:
+    def _smallest_cases(self, search: Search, changes: ValueChanges) -> Iterator[ExtraCase]:
         """Yield a minimal case for each new difference that these changed values reveal."""
         whole = search.case(changes)
         differences = self._differences(whole)
@@ -179,8 +185,10 @@ class ExtraCases:
             is_realistic = all(change.kind is not Kind.GUESS for change in smallest)
             yield ExtraCase(case, is_realistic, [name.value for name in _name_changes(smallest)])
 
-    def _shrink(self, search: Search, changes: Changes, place: tuple[str, ...]) -> Changes:
-        def differs(subset: Changes) -> bool:
+    def _shrink(
+        self, search: Search, changes: ValueChanges, place: tuple[str, ...]
+    ) -> ValueChanges:
+        def differs(subset: ValueChanges) -> bool:
             return any(
                 found.place == place for found in self._differences(search.case(subset)) or ()
             )
@@ -237,7 +245,7 @@ class ExtraCases:
         return {*(before - after), *(after - before)}
 
 
-def _name_changes(changes: Changes) -> list[Change]:
+def _name_changes(changes: ValueChanges) -> list[ValueChange]:
     """Return the changes that may give an object a made-up name."""
     return [
         change

@@ -32,7 +32,7 @@ class Kind(IntEnum):
 
 
 @dataclass(frozen=True)
-class Change:
+class ValueChange:
     """A new value for one path in a chart's values. `text` is the value as JSON."""
 
     path: tuple[str, ...]
@@ -40,7 +40,7 @@ class Change:
     kind: Kind = field(compare=False)
 
     @classmethod
-    def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> Change:
+    def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> ValueChange:
         return cls(path, json.dumps(value, separators=(",", ":")), kind)
 
     @property
@@ -49,20 +49,20 @@ class Change:
         return json.loads(self.text)
 
 
-Changes = tuple[Change, ...]
+ValueChanges = tuple[ValueChange, ...]
 
 
-def apply(values: Mapping[str, Any], changes: Iterable[Change]) -> dict[str, Any]:
+def apply(values: Mapping[str, Any], changes: Iterable[ValueChange]) -> dict[str, Any]:
     """Return a copy of `values` with the changes merged in, parents first."""
     parents_first = sorted(changes, key=lambda change: len(change.path))
     return with_values(values, ((change.path, change.value) for change in parents_first))
 
 
-def format_options(changes: Iterable[Change]) -> str:
+def format_options(changes: Iterable[ValueChange]) -> str:
     """Return the options that make Helm apply the changes.
 
     Example:
-        >>> format_options([Change.to(("tls", "enabled"), True, Kind.SWITCH)])
+        >>> format_options([ValueChange.to(("tls", "enabled"), True, Kind.SWITCH)])
         '--set tls.enabled=true'
     """
     options: dict[str, list[str]] = {"--set": [], "--set-string": [], "--set-json": []}
@@ -89,14 +89,14 @@ def is_generated(case: str) -> bool:
     return "--set" in case
 
 
-def without_guesses(changes: Iterable[Change]) -> Changes:
+def without_guesses(changes: Iterable[ValueChange]) -> ValueChanges:
     """Return the changes whose values are known to have the right shape."""
     return tuple(change for change in changes if change.kind is not Kind.GUESS)
 
 
 def fewest(
-    changes: Changes, suspects: Collection[Change], fails: Callable[[Changes], bool]
-) -> Changes:
+    changes: ValueChanges, suspects: Collection[ValueChange], fails: Callable[[ValueChanges], bool]
+) -> ValueChanges:
     """Return a minimal subset of `changes` for which `fails` is still true.
 
     Try the `suspects` first, together with the switches above them, such as `ingress.enabled` for

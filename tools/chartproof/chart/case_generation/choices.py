@@ -9,7 +9,13 @@ from typing import Any
 
 import jsonschema_rs
 
-from chartproof.chart.case_generation.changes import FEATURE_SWITCHES, Change, Changes, Kind, apply
+from chartproof.chart.case_generation.changes import (
+    FEATURE_SWITCHES,
+    Kind,
+    ValueChange,
+    ValueChanges,
+    apply,
+)
 from chartproof.chart.case_generation.expressions import ITEM
 from chartproof.chart.case_generation.samples import samples
 from chartproof.chart.case_generation.usage import TESTED, Path, Usage
@@ -38,28 +44,28 @@ class Choices:
         """The defaults, merged with the case's values."""
 
     @cached_property
-    def switches(self) -> Changes:
+    def switches(self) -> ValueChanges:
         """A change that flips each boolean, parents first. An unset boolean counts as false."""
         found = [
-            Change.to(path, not self.current(path), Kind.SWITCH)
+            ValueChange.to(path, not self.current(path), Kind.SWITCH)
             for path in self.paths
             if self._is_boolean(path)
         ]
         return tuple(sorted(found, key=_parents_first))
 
     @cached_property
-    def alternatives(self) -> dict[Path, Changes]:
+    def alternatives(self) -> dict[Path, ValueChanges]:
         """The other options of each enum, and of each value that templates compare with strings."""
         found = {}
         for path in self.paths:
             others = [choice for choice in self._choices(path) if choice != self.current(path)]
             if others:
-                changes = (Change.to(path, choice, Kind.CHOICE) for choice in others)
+                changes = (ValueChange.to(path, choice, Kind.CHOICE) for choice in others)
                 found[path] = tuple(dict.fromkeys(changes))
         return found
 
     @cached_property
-    def samples(self) -> dict[Path, Change]:
+    def samples(self) -> dict[Path, ValueChange]:
         """A sample that the schema accepts for each empty value, in the order of `paths`.
 
         Booleans and values with `alternatives` get no sample.
@@ -78,7 +84,7 @@ class Choices:
         return found
 
     @cached_property
-    def renames(self) -> Changes:
+    def renames(self) -> ValueChanges:
         """A new number for each port, and a new name for each name.
 
         Values that are equal stay equal. A port or name is left alone if it also appears in a value
@@ -92,7 +98,7 @@ class Choices:
         texts = (str(value) for _, value in leaves(self.values))
         counts = Counter(word for text in texts for word in re.findall(r"[\w-]+", text))
         return tuple(
-            Change.to(path, _renamed(path, self.current(path)), Kind.RENAME)
+            ValueChange.to(path, _renamed(path, self.current(path)), Kind.RENAME)
             for word, group in groups.items()
             if counts[word] == len(group)
             for path in group
@@ -102,7 +108,7 @@ class Choices:
         """Return the value at `path` before any change, or None."""
         return dig(self.values, *path)
 
-    def schema_errors(self, changes: Changes) -> list[str]:
+    def schema_errors(self, changes: ValueChanges) -> list[str]:
         """Return the violations of the chart's own schema that the changes introduce.
 
         Validating here is far faster than a render by Helm.
@@ -169,7 +175,7 @@ class Choices:
     def _known_errors(self) -> set[str]:
         return set(self._errors(()))
 
-    def _errors(self, changes: Changes) -> Iterator[str]:
+    def _errors(self, changes: ValueChanges) -> Iterator[str]:
         if self._validator is None:
             return
         for error in self._validator.iter_errors(_without_nulls(apply(self.values, changes))):
@@ -197,7 +203,7 @@ def _renamed(path: Path, value: Any) -> int | str | None:
     return None
 
 
-def _parents_first(switch: Change) -> tuple[int, bool]:
+def _parents_first(switch: ValueChange) -> tuple[int, bool]:
     return len(switch.path), switch.path[-1] not in FEATURE_SWITCHES
 
 

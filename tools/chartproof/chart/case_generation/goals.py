@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from chartproof.chart.case_generation.changes import Change, Changes, Kind
+from chartproof.chart.case_generation.changes import Kind, ValueChange, ValueChanges
 from chartproof.chart.case_generation.choices import Choices
 from chartproof.chart.case_generation.expressions import ITEM, Call, Expression, Literal, value_of
 from chartproof.chart.case_generation.usage import Condition, Path
 
-Goal = dict[Path, Change | None]
+Goal = dict[Path, ValueChange | None]
 """The change to each value that a branch depends on. None means that the value must not change."""
 
 
@@ -32,7 +32,7 @@ def combine(goals: Iterable[Goal]) -> list[Goal]:
     return groups
 
 
-def changes_for(goal: Goal, start: Changes = ()) -> Changes:
+def changes_for(goal: Goal, start: ValueChanges = ()) -> ValueChanges:
     """Return a goal's changes, plus the changes in `start` to values that the goal leaves open."""
     others = (change for change in start if change.path not in goal)
     return (*filter(None, goal.values()), *others)
@@ -90,13 +90,13 @@ def _solve_truth(path: Path, is_true: bool, choices: Choices) -> Goal | None:
         return None  # Only null empties a map, and few charts expect that.
     if not is_true:
         empty = type(current)() if isinstance(current, str | list) else None
-        return {path: Change.to(path, empty, Kind.GUESS)}
+        return {path: ValueChange.to(path, empty, Kind.GUESS)}
 
     change = next(_non_empty_changes(path, choices), None)
     return {change.path: change} if change else None
 
 
-def _non_empty_changes(path: Path, choices: Choices) -> Iterator[Change]:
+def _non_empty_changes(path: Path, choices: Choices) -> Iterator[ValueChange]:
     """Yield the changes that fill in the value at `path`, or a key inside it."""
     yield from choices.alternatives.get(path, ())
     for change in (*choices.samples.values(), *choices.switches):
@@ -122,7 +122,7 @@ def _solve_equality(
     for change in (*choices.alternatives.get(path, ()), *switches):
         if (_as_text(change.value) in map(_as_text, literals)) == is_equal:
             return {path: change}
-    return {path: Change.to(path, literals[0], Kind.GUESS)} if is_equal else None
+    return {path: ValueChange.to(path, literals[0], Kind.GUESS)} if is_equal else None
 
 
 def _as_text(value: Any) -> str:

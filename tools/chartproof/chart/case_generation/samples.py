@@ -6,7 +6,7 @@ from typing import Any
 from zlib import crc32
 
 from chartproof import yamlio
-from chartproof.chart.case_generation.changes import Change, Kind
+from chartproof.chart.case_generation.changes import Kind, ValueChange
 from chartproof.chart.case_generation.expressions import ITEM
 from chartproof.chart.case_generation.usage import RANGED, RANGED_BY_KEY, TESTED, Path, Usage
 from chartproof.chart.values_schema import Schema, node_at, resolve
@@ -129,7 +129,7 @@ def is_kubernetes_field(path: Path) -> bool:
     return _by_name(_KUBERNETES_FIELDS, path, "") is not None
 
 
-def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[Change]:
+def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[ValueChange]:
     """Yield samples for an empty value, the best first. The schema may still refuse them."""
     marker = marker_of(path)
     uses, keys = usage.uses.get(path, set()), usage.keys_of(path)
@@ -143,16 +143,16 @@ def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[
     is_whole = not keys or (keys == [ITEM] and not reads_items)
     if standard and fits_default and is_whole and not (is_iterated and isinstance(standard, list)):
         is_certain = default is not None or isinstance(standard, str) or "toYaml" in uses
-        yield Change.to(path, standard, Kind.SAMPLE if is_certain else Kind.GUESS)
+        yield ValueChange.to(path, standard, Kind.SAMPLE if is_certain else Kind.GUESS)
 
     # `toString` prints a missing name as <nil>. Other functions fail, which would skip the block.
     is_ingress_tls = set(usage.keys_of((*path, ITEM))) == {"hosts", "secretName"}
     if is_ingress_tls and "toString" in usage.uses.get((*path, ITEM, "secretName"), ()):
-        yield Change.to(path, _ingress_tls(marker), Kind.SAMPLE)
+        yield ValueChange.to(path, _ingress_tls(marker), Kind.SAMPLE)
 
     node = node_at(schema, path)
     guesses = _by_usage(path, default, usage, marker), _by_schema(schema, node, path, marker)
-    yield from (Change.to(path, guess, Kind.GUESS) for guess in guesses if guess)
+    yield from (ValueChange.to(path, guess, Kind.GUESS) for guess in guesses if guess)
 
 
 def _by_name(table: _Table, path: Path, marker: str) -> Any:

@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 
 from chartproof.chart.case_generation.changes import (
     FEATURE_SWITCHES,
-    Change,
-    Changes,
     Kind,
+    ValueChange,
+    ValueChanges,
     apply,
     format_options,
     shrink,
@@ -61,8 +61,8 @@ _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versio
 class Failure(NamedTuple):
     """Changes that the chart refuses or crashes with, and the `culprit` among them."""
 
-    changes: Changes
-    culprit: Change
+    changes: ValueChanges
+    culprit: ValueChange
     error: ChartproofError
 
 
@@ -75,7 +75,7 @@ class Search:
 
     chart: Chart
     base: Case
-    accepted: dict[Changes, Release] = field(default_factory=dict)
+    accepted: dict[ValueChanges, Release] = field(default_factory=dict)
     failures: list[Failure] = field(default_factory=list)
 
     def __post_init__(self) -> None:
@@ -98,10 +98,10 @@ class Search:
         self._refusals = 0
         self.needed = self._needed_changes()
         """The changes without which the chart refuses the base case. Every case gets them."""
-        self.switches_on: Changes = ()
+        self.switches_on: ValueChanges = ()
         """The switches that can all be turned on at once without the chart failing."""
 
-    def case(self, changes: Changes) -> Case:
+    def case(self, changes: ValueChanges) -> Case:
         """Return the case for some changes, named after the `--set` options that reproduce it."""
         changes = self._with_needed(changes)
         options = format_options(changes)
@@ -134,7 +134,7 @@ class Search:
             if goal and not self._is_hopeless(changes_for(goal)):
                 yield goal
 
-    def fit(self, changes: Changes, *, is_new: bool = False) -> Changes:
+    def fit(self, changes: ValueChanges, *, is_new: bool = False) -> ValueChanges:
         """Drop culprits from `changes` until the chart accepts the rest, and return the rest.
 
         The chart must accept the base case. If the case `is_new`, an empty value that the chart's
@@ -165,11 +165,11 @@ class Search:
             changes = _without(failing if refusals > _MAX_REFUSALS else changes, culprit)
         return changes
 
-    def result(self, changes: Changes) -> Release | ChartproofError:
+    def result(self, changes: ValueChanges) -> Release | ChartproofError:
         """Render with some changes. A ValuesError means that the chart refuses them."""
         return self.accepted.get(changes) or self._render_cached(changes)
 
-    def preview(self, changes: Changes, skipped: frozenset[str]) -> Release | ChartproofError:
+    def preview(self, changes: ValueChanges, skipped: frozenset[str]) -> Release | ChartproofError:
         """Like `result`, but faster, because the `skipped` templates render nothing.
 
         Those templates may refuse the values or change them, so only `result` proves anything.
@@ -182,12 +182,14 @@ class Search:
         size = sum(len(self.chart.templates[name]) for name in skipped)
         return skipped if size >= WORTH_SKIPPING else frozenset()
 
-    def suspects(self, changes: Changes, places: Iterable[Place], text: str = "") -> list[Change]:
+    def suspects(
+        self, changes: ValueChanges, places: Iterable[Place], text: str = ""
+    ) -> list[ValueChange]:
         """Return the changes to values that `text` names, or that the lines at `places` use."""
         found = [change for change in reversed(changes) if _mentions(text, change)]
 
         # A path can overlap only with those that have the same first key.
-        by_first_key: dict[str, list[Change]] = {}
+        by_first_key: dict[str, list[ValueChange]] = {}
         for change in changes:
             by_first_key.setdefault(change.path[0], []).append(change)
         for path in dict.fromkeys(path for place in places for path in self._paths_at(place)):
@@ -200,27 +202,27 @@ class Search:
         for line in place.lines:
             yield from filter(None, self.choices.usage.paths_at(file, line))
 
-    def _refused_guesses(self) -> Iterator[Change]:
+    def _refused_guesses(self) -> Iterator[ValueChange]:
         """Yield the guesses that lead straight to a `fail`, such as setting an obsolete value."""
         for conditions in self.choices.usage.refusals:
             changes = changes_for(goal_for(conditions, self.choices) or {})
             if len(changes) == 1 and changes[0].kind is Kind.GUESS:
                 yield changes[0]
 
-    def _needed_changes(self) -> Changes:
+    def _needed_changes(self) -> ValueChanges:
         """Return the changes without which the chart refuses the base case.
 
         Each sets a value that the chart's error message names, or that the refusal depends on.
         """
 
-        def error_with(changes: Changes) -> ChartproofError | None:
+        def error_with(changes: ValueChanges) -> ChartproofError | None:
             values = apply(self.base.values, changes)
             return render_error(self._checked_chart, values, self.base.options)
 
         firsts = (others[0] for others in self.choices.alternatives.values())
         switches = (switch for switch in self.choices.switches if switch.value)
         unused = (*self.choices.samples.values(), *firsts, *switches)
-        needed: Changes = ()
+        needed: ValueChanges = ()
         while isinstance(error := error_with(needed), ValuesError):
             suspects = self.suspects(unused, error.places, str(error))
             if not suspects:
@@ -229,18 +231,18 @@ class Search:
             unused, needed = _without(unused, change), (*needed, change)
         return shrink(needed, lambda some: error_with(some) is None) if error is None else needed
 
-    def _intrusiveness(self, change: Change) -> tuple[bool, bool]:
+    def _intrusiveness(self, change: ValueChange) -> tuple[bool, bool]:
         """Rank filling in an empty value first, then turning a switch on, then changing a value."""
         return bool(self.choices.current(change.path)), change.kind is Kind.SWITCH
 
-    def _with_needed(self, changes: Changes) -> Changes:
+    def _with_needed(self, changes: ValueChanges) -> ValueChanges:
         paths = {change.path for change in changes}
         return (*(change for change in self.needed if change.path not in paths), *changes)
 
-    def _without_culprits(self, changes: Changes) -> Changes:
+    def _without_culprits(self, changes: ValueChanges) -> ValueChanges:
         return tuple(change for change in changes if change not in self._culprits)
 
-    def _everything(self) -> Changes:
+    def _everything(self) -> ValueChanges:
         """Return the changes that turn every switch on and fill in the empty values."""
         switches = (switch for switch in self.choices.switches if switch.value)
         samples = (
@@ -250,7 +252,7 @@ class Search:
         )
         return (*switches, *samples)
 
-    def _variations(self, everything: Changes) -> Iterator[Changes]:
+    def _variations(self, everything: ValueChanges) -> Iterator[ValueChanges]:
         """Yield other combinations than `everything`. Each starts from its feature switches."""
         on = _switches(everything)
         samples = [change for change in everything if change not in on]
@@ -278,32 +280,36 @@ class Search:
         for index in range(max(map(len, alternatives), default=0)):
             yield (*features, *(others[index] for others in alternatives if index < len(others)))
 
-    def _is_hopeless(self, changes: Changes) -> bool:
+    def _is_hopeless(self, changes: ValueChanges) -> bool:
         if any(change.kind is Kind.GUESS and change in self._culprits for change in changes):
             return True
         return not changes or self._breaks_schema(changes)
 
-    def _add(self, changes: Changes, reach: Reach) -> Changes:
+    def _add(self, changes: ValueChanges, reach: Reach) -> ValueChanges:
         """Add a case with as many of the changes as the chart accepts, and return its changes."""
         changes = self.fit(changes, is_new=True)
         if changes and all(set(changes) != set(other) for other in self.accepted):
             self._accept(changes, reach)
         return changes
 
-    def _accept(self, changes: Changes, reach: Reach) -> None:
+    def _accept(self, changes: ValueChanges, reach: Reach) -> None:
         release = self.result(changes)
         if isinstance(release, Release):
             self.accepted[changes] = release
             reach.record_marks(self.case(changes), release.files)
 
-    def _requested_sample(self, error: ChartproofError, tried: set[Change]) -> Change | None:
+    def _requested_sample(
+        self, error: ChartproofError, tried: set[ValueChange]
+    ) -> ValueChange | None:
         """Return an untried sample for a value that the chart's refusal names, or None."""
         if not isinstance(error, ValuesError):
             return None
         unused = (sample for sample in self.choices.samples.values() if sample not in tried)
         return next((sample for sample in unused if _mentions(str(error), sample)), None)
 
-    def _untraced_suspects(self, changes: Changes, error: ChartproofError) -> list[Change]:
+    def _untraced_suspects(
+        self, changes: ValueChanges, error: ChartproofError
+    ) -> list[ValueChange]:
         """Return a refusal's suspects, if the search has already traced enough culprits.
 
         If it names none, suspect the least trusted kind of change, but never all the switches.
@@ -316,7 +322,9 @@ class Search:
         riskiest = [change for change in changes if change.kind is kind and kind is not Kind.SWITCH]
         return self.suspects(changes, error.places, str(error)) or riskiest
 
-    def _culprit(self, changes: Changes, error: ChartproofError) -> tuple[Change, Changes]:
+    def _culprit(
+        self, changes: ValueChanges, error: ChartproofError
+    ) -> tuple[ValueChange, ValueChanges]:
         """Return a change that causes `error`, and a set of changes that fails with it.
 
         Among the suspects, blame a guess before a switch.
@@ -332,15 +340,15 @@ class Search:
 
         return _first_failing(changes, lambda some: isinstance(self.result(some), ChartproofError))
 
-    def _breaks_schema(self, changes: Changes) -> bool:
+    def _breaks_schema(self, changes: ValueChanges) -> bool:
         return bool(self.choices.schema_errors(self._with_needed(changes)))
 
-    def _is_confirmed(self, changes: Changes) -> bool:
+    def _is_confirmed(self, changes: ValueChanges) -> bool:
         case = self.case(changes)
         return render_error(self._checked_chart, case.values, case.options) is None
 
     def _render(
-        self, changes: Changes, skipped: frozenset[str] = frozenset()
+        self, changes: ValueChanges, skipped: frozenset[str] = frozenset()
     ) -> Release | ChartproofError:
         changes = self._with_needed(changes)
         if errors := self.choices.schema_errors(changes):
@@ -404,13 +412,15 @@ def render_error(
     return None
 
 
-def _first_failing(changes: Changes, fails: Callable[[Changes], bool]) -> tuple[Change, Changes]:
+def _first_failing(
+    changes: ValueChanges, fails: Callable[[ValueChanges], bool]
+) -> tuple[ValueChange, ValueChanges]:
     """Find the shortest failing prefix of `changes`. Return its last change and the prefix."""
     last = bisect_left(range(len(changes) - 1), 1, key=lambda index: fails(changes[: index + 1]))
     return changes[last], changes[: last + 1]
 
 
-def _mentions(text: str, change: Change) -> bool:
+def _mentions(text: str, change: ValueChange) -> bool:
     """Return whether `text`, such as an error message, contains the path of a changed value."""
     path = ".".join(change.path)
     pattern = rf"(?:Values\.|(?<![\w./-])){re.escape(path)}(?!\.?\w)"
@@ -422,9 +432,9 @@ def _overlap(path: tuple[str, ...], other: tuple[str, ...]) -> bool:
     return all(step == other_step for step, other_step in zip(path, other, strict=False))
 
 
-def _switches(changes: Changes) -> Changes:
+def _switches(changes: ValueChanges) -> ValueChanges:
     return tuple(change for change in changes if change.kind is Kind.SWITCH)
 
 
-def _without(changes: Changes, change: Change) -> Changes:
+def _without(changes: ValueChanges, change: ValueChange) -> ValueChanges:
     return tuple(other for other in changes if other != change)

@@ -10,7 +10,7 @@ from typing import Any
 _SCHEMA = re.compile(r"[^/]+(?:/charts/[^/]+)*/values\.schema\.json")
 Files = Mapping[str, bytes]
 """File contents by name, in archive order."""
-Change = Callable[[str, bytes], bytes | None]
+FileChange = Callable[[str, bytes], bytes | None]
 """Takes a file's name and content, and returns new content, or None to drop the file."""
 
 
@@ -19,7 +19,7 @@ def is_schema(name: str) -> bool:
     return _SCHEMA.fullmatch(name) is not None
 
 
-def repack(files: Files, change: Change) -> bytes:
+def repack(files: Files, change: FileChange) -> bytes:
     """Pack files after applying `change` to each."""
     changed = ((name, change(name, content)) for name, content in files.items())
     return pack_files((name, content) for name, content in changed if content is not None)

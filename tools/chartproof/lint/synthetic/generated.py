@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from chartproof import progress
 from chartproof.chart.case_generation.changes import (
-    Change,
-    Changes,
     Kind,
+    ValueChange,
+    ValueChanges,
     fewest,
     shrink,
     without_guesses,
@@ -194,7 +194,7 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
             yield with_made_up_severity(finding, changes)
 
 
-def _crash_key(error: ChartproofError, changes: Sequence[Change]) -> str:
+def _crash_key(error: ChartproofError, changes: Sequence[ValueChange]) -> str:
     """Return a key that is the same for crashes with the same cause.
 
     One template can render invalid YAML in several ways. The line tells those apart, or the changed
@@ -207,7 +207,7 @@ def _crash_key(error: ChartproofError, changes: Sequence[Change]) -> str:
     return str(place) if place.line else f"{place} {sorted(change.path for change in changes)}"
 
 
-def _may_be_bad_input(crash: Failure, changes: Sequence[Change]) -> bool:
+def _may_be_bad_input(crash: Failure, changes: Sequence[ValueChange]) -> bool:
     """Return whether a renamed or guessed value may have caused a crash, rather than the chart."""
     problem = crash.error.problem
     helm_report = str(crash.error.__cause__)
@@ -217,7 +217,7 @@ def _may_be_bad_input(crash: Failure, changes: Sequence[Change]) -> bool:
     return any(change.kind in (Kind.RENAME, Kind.GUESS) for change in changes)
 
 
-def _fewest_for_crash(search: Search, crash: Failure) -> Changes:
+def _fewest_for_crash(search: Search, crash: Failure) -> ValueChanges:
     key = failure_key(crash.error)
     suspects = [
         crash.culprit,
@@ -280,7 +280,7 @@ def _is_missing_secret(finding: Finding) -> bool:
     return finding.message.startswith("the chart renders no Secret ")
 
 
-def _needs_companion_value(finding: Finding, changes: Changes) -> bool:
+def _needs_companion_value(finding: Finding, changes: ValueChanges) -> bool:
     """Return whether a finding only means that a generated value needs a second one set too."""
     if finding.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
         # Users who add a mount also add its volume.
@@ -294,7 +294,7 @@ def _needs_companion_value(finding: Finding, changes: Changes) -> bool:
     return finding.rule == "object-is-valid" and finding.value in samples
 
 
-def _trusted_changes(changes: Changes, finding: Finding) -> Changes:
+def _trusted_changes(changes: ValueChanges, finding: Finding) -> ValueChanges:
     """Return the changes without those that could cause `finding` in a correct chart.
 
     Turning an object off makes it missing on purpose, and a guessed value may have the wrong shape.
@@ -309,7 +309,7 @@ def _trusted_changes(changes: Changes, finding: Finding) -> Changes:
     return without_guesses(changes)
 
 
-def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | None:
+def _reproduce(search: Search, changes: ValueChanges, finding: Finding) -> Finding | None:
     """Reproduce a finding with as few of the changes as possible.
 
     Return None if the changes don't cause it, or if it turns out not to be the chart's mistake.
@@ -362,15 +362,15 @@ def _same_findings(finding: Finding, result: Release | ChartproofError) -> list[
 
 
 def _fewest_for_finding(
-    search: Search, changes: Changes, finding: Finding, same: Sequence[Finding]
-) -> tuple[Changes, frozenset[str]]:
+    search: Search, changes: ValueChanges, finding: Finding, same: Sequence[Finding]
+) -> tuple[ValueChanges, frozenset[str]]:
     """Return the fewest changes that cause a finding, and the templates that it doesn't need.
 
     In a large chart, previews without those templates propose the changes. The whole chart must
     confirm the proposal, and that it has no needless change.
     """
 
-    def shows(subset: Changes, skipped: frozenset[str] = frozenset()) -> bool:
+    def shows(subset: ValueChanges, skipped: frozenset[str] = frozenset()) -> bool:
         return bool(_same_findings(finding, search.preview(subset, skipped)))
 
     suspects = search.suspects(changes, [finding.place])
@@ -386,7 +386,7 @@ def _fewest_for_finding(
     return fewest(changes, suspects, shows), frozenset()
 
 
-def _is_chart_at_fault(finding: Finding, change: Change) -> bool:
+def _is_chart_at_fault(finding: Finding, change: ValueChange) -> bool:
     """Return whether a finding is the chart's mistake although `change` is needed to cause it.
 
     If `change` sets another name or port, the chart is at fault only if a reference keeps the old

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from chartproof.chart.case_generation.changes import Changes
+from chartproof.chart.case_generation.changes import ValueChanges
 from chartproof.chart.case_generation.expressions import ITEM
 from chartproof.chart.case_generation.samples import MARKER
 from chartproof.chart.case_generation.usage import Path, Usage
@@ -44,7 +44,7 @@ _GAP_IN_NAME = re.compile(r"^[-.:/]|(?://|@)[-.:/]|[-.:]$|^[^:]*/$")
 """A separator with nothing on one side, as in `-settings`. A URL may end in a slash."""
 
 
-def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
+def with_made_up_severity(finding: Finding, changes: ValueChanges) -> Finding:
     """Return a crash or an unknown field as an error, and any other finding as a warning.
 
     A finding is always a warning if its `changes` empty a default list, which few users do.
@@ -54,7 +54,7 @@ def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
 
 
-def needs_rest_of_map(chart: Chart, crash: Finding, changes: Changes) -> bool:
+def needs_rest_of_map(chart: Chart, crash: Finding, changes: ValueChanges) -> bool:
     """Return whether a template crashes because lint made up only a part of a documented map.
 
     Users who set `restore.tolerations` also set `restore.repo`, as a comment in values.yaml shows.
@@ -72,7 +72,7 @@ def needs_rest_of_map(chart: Chart, crash: Finding, changes: Changes) -> bool:
     )
 
 
-def holds_made_up_value(chart: Chart, finding: Finding, changes: Changes) -> bool:
+def holds_made_up_value(chart: Chart, finding: Finding, changes: ValueChanges) -> bool:
     """Return whether a finding shows a sample, or its template line reads one of the `changes`."""
     # For a missing field, the finding's value is the whole parent, such as a Deployment's spec.
     # A sample somewhere in that parent is no excuse, unless lint may have made up the parent too.

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from chartproof.chart.case_generation.changes import Change, Changes, Kind
+from chartproof.chart.case_generation.changes import Kind, ValueChange, ValueChanges
 from chartproof.chart.case_generation.search import Search
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError, ProblemKind
@@ -19,7 +19,7 @@ _STAND_INS = (_TEXT, [_TEXT], {_TEXT: _TEXT}, [{_TEXT: _TEXT}], 2)
 
 def sets_a_false_switch(
     search: Search,
-    changes: Changes,
+    changes: ValueChanges,
     has_problem: Callable[[Release], bool] = lambda _: False,
     skipped: frozenset[str] = frozenset(),
 ) -> bool:
@@ -43,7 +43,7 @@ def sets_a_false_switch(
     )
 
 
-def is_copied_guess(search: Search, changes: Changes, finding: Finding) -> bool:
+def is_copied_guess(search: Search, changes: ValueChanges, finding: Finding) -> bool:
     """Return whether an unknown field is a guessed key that a template copies, as `toYaml` does.
 
     To find out, rename the key in the guesses, and see whether the field gets the new name.
@@ -53,7 +53,7 @@ def is_copied_guess(search: Search, changes: Changes, finding: Finding) -> bool:
 
     *parent, key = finding.path
 
-    def renamed(guess: Change) -> Change:
+    def renamed(guess: ValueChange) -> ValueChange:
         path = tuple(_TEXT if step == key else step for step in guess.path)
         return replace(guess, path=path, text=guess.text.replace(f'"{key}":', f'"{_TEXT}":'))
 
@@ -62,19 +62,21 @@ def is_copied_guess(search: Search, changes: Changes, finding: Finding) -> bool:
     return any(_TEXT in fields(manifest.body, *parent) for manifest in manifests)
 
 
-def _is_surely_a_switch(search: Search, change: Change) -> bool:
+def _is_surely_a_switch(search: Search, change: ValueChange) -> bool:
     compared_with = search.choices.usage.literals.get(change.path, ())
     return is_named_like_a_switch(change.path) or "true" in compared_with
 
 
-def _with_stand_ins(changes: Changes, switch: Change) -> Iterator[Changes]:
+def _with_stand_ins(changes: ValueChanges, switch: ValueChange) -> Iterator[ValueChanges]:
     """Yield `changes` with each stand-in for `switch`."""
     others = tuple(change for change in changes if change != switch)
     for stand_in in _STAND_INS:
-        yield (*others, Change.to(switch.path, stand_in, Kind.GUESS))
+        yield (*others, ValueChange.to(switch.path, stand_in, Kind.GUESS))
 
 
-def _has_fitting_effect(search: Search, changes: Changes, switch: Change, tried: Changes) -> bool:
+def _has_fitting_effect(
+    search: Search, changes: ValueChanges, switch: ValueChange, tried: ValueChanges
+) -> bool:
     """Return whether the stand-in for `switch` in `tried` has an effect, and fits its fields."""
     release = search.result(tried)
     turned_off = search.result(tuple(change for change in changes if change != switch))

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest
+from chartproof.chart.case_generation.changes import Kind, ValueChange, ValueChanges, fewest
 from chartproof.chart.case_generation.samples import is_kubernetes_field, marker_of
 from chartproof.chart.case_generation.search import NAMESPACES, Search
 from chartproof.chart.case_generation.usage import ASSIGNED, TESTED, Path, Usage
@@ -46,7 +46,7 @@ def _may_be_rendered(usage: Usage, path: Path) -> bool:
     return bool(usage.keys_of(path)) or any(uses - {TESTED, ASSIGNED} for uses in parents)
 
 
-def _never_reached_output(search: Search, sample: Change) -> bool:
+def _never_reached_output(search: Search, sample: ValueChange) -> bool:
     """Return whether generated cases set this made-up value, but none has it in its output."""
     releases = [release for changes, release in search.accepted.items() if sample in changes]
     marker = marker_of(sample.path)
@@ -59,7 +59,7 @@ def _ignored_namespaces(search: Search) -> Iterator[Finding]:
         if path not in search.choices.paths:
             continue
 
-        change = Change.to(path, marker_of(path), Kind.SAMPLE)
+        change = ValueChange.to(path, marker_of(path), Kind.SAMPLE)
         old = search.base.options.namespace
         fields = _fields(search, (change,), "namespace")
         moved = [found for found, value in fields if value == change.value]
@@ -95,7 +95,8 @@ def _ignored_registries(search: Search) -> Iterator[Finding]:
     known = set(search.choices.paths)
     pairs = [
         tuple(
-            Change.to(at, marker_of(at), Kind.SAMPLE) for at in (path, (*path[:-1], "repository"))
+            ValueChange.to(at, marker_of(at), Kind.SAMPLE)
+            for at in (path, (*path[:-1], "repository"))
         )
         for path in search.choices.paths
         if path[-1] == "registry" and (*path[:-1], "repository") in known
@@ -112,7 +113,7 @@ def _ignored_registries(search: Search) -> Iterator[Finding]:
             yield from (_warning(search, (registry,), found, message) for found in stale)
 
 
-def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, str]]:
+def _fields(search: Search, changes: ValueChanges, key: str) -> list[tuple[_Field, str]]:
     """Render with `changes` and every feature on, and return the string fields named `key`."""
     release = search.result((*search.switches_on, *changes))
     if not isinstance(release, Release):
@@ -128,11 +129,11 @@ def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, st
     ]
 
 
-def _warning(search: Search, changes: Changes, found: _Field, message: str) -> Finding:
+def _warning(search: Search, changes: ValueChanges, found: _Field, message: str) -> Finding:
     """Create a warning for a field. Its case turns on only the features that render it."""
     manifest, path = found
 
-    def same_object(switches: Changes) -> Manifest | None:
+    def same_object(switches: ValueChanges) -> Manifest | None:
         release = search.result((*switches, *changes))
         manifests = release.manifests if isinstance(release, Release) else ()
         same = (other for other in manifests if other.source == manifest.source)

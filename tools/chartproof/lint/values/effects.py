@@ -15,7 +15,7 @@ from chartproof.chart.rendering.pinning import FIXED, pin
 from chartproof.chart.values import merge, with_values
 from chartproof.paths import FieldPath, dig
 
-Changes = Mapping[FieldPath, Any]
+NewValues = Mapping[FieldPath, Any]
 
 _KEY = re.compile(r'[."]([A-Za-z_][\w-]*)')
 _MARKER = re.compile(r"changed\d+x")
@@ -46,18 +46,18 @@ class Trial:
         """The output's lines with no value changed, or None if the render fails."""
         return self._unchanged[1]
 
-    def markers(self, paths: Iterable[FieldPath]) -> Changes:
+    def markers(self, paths: Iterable[FieldPath]) -> NewValues:
         """Return a new value for each path, with a unique marker to search for in the output."""
         return {
             path: _shaped_like(dig(self.all_values, *path), f"changed{number}x")
             for number, path in enumerate(paths)
         }
 
-    def alternatives(self, paths: Iterable[FieldPath]) -> Changes:
+    def alternatives(self, paths: Iterable[FieldPath]) -> NewValues:
         """Return a replacement of the same type for each value."""
         return {path: self._alternative(path) for path in paths}
 
-    def without_effect(self, groups: Sequence[Changes]) -> list[Changes]:
+    def without_effect(self, groups: Sequence[NewValues]) -> list[NewValues]:
         """Return the groups of changes that have no effect on the output.
 
         A group has an effect if it breaks the render or alters a line that isn't random. All groups

@@ -10,7 +10,7 @@ from chartproof.chart.case_generation.changes import FEATURE_SWITCHES
 from chartproof.chart.config.cases import Case
 from chartproof.chart.values import merge, paths, with_values
 from chartproof.lint.values.context import LintContext
-from chartproof.lint.values.effects import Changes, Trial
+from chartproof.lint.values.effects import NewValues, Trial
 from chartproof.lint.values.mentions import Mentions
 from chartproof.paths import FieldPath, fields
 
@@ -68,7 +68,7 @@ def _switched_off(trial: Trial, suspects: list[FieldPath], mentions: Mentions) -
     return {*suspects} & {*_without_effect(trial, trial.markers(siblings), mentions)}
 
 
-def _without_effect(trial: Trial, changes: Changes, mentions: Mentions) -> list[FieldPath]:
+def _without_effect(trial: Trial, changes: NewValues, mentions: Mentions) -> list[FieldPath]:
     """Return the paths whose change has no effect.
 
     A template that names a map may read its keys without naming them. So the keys of such a map

@@ -16,7 +16,7 @@ from chartproof.kubernetes.names import without_checksum
 from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.testing.snapshots.files import CRDS, Texts
 from chartproof.testing.snapshots.identity import by_file_name
-from chartproof.testing.snapshots.report import Change
+from chartproof.testing.snapshots.report import SnapshotChange
 from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, edits
 
 _MAX_CAUSES = 5
@@ -34,7 +34,7 @@ _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 def explain(
     chart: Chart, case: Case, approved: Mapping[str, bytes], rendered: Texts, start: Path
-) -> Iterator[Change]:
+) -> Iterator[SnapshotChange]:
     """Yield each difference between the `approved` and the `rendered` snapshots.
 
     For the first few differences in a file, also name the template line that renders the field.
@@ -47,7 +47,7 @@ def explain(
     for file, new in rendered.items():
         old = approved.get(file, b"").decode(errors="replace")
         if not old:
-            yield Change("no snapshot yet", (file,), file, new.templates)
+            yield SnapshotChange("no snapshot yet", (file,), file, new.templates)
             continue
         if file == CRDS:
             yield from _crd_changes(old, new.text, release)
@@ -69,10 +69,10 @@ def explain(
             is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
-            yield Change("changed", edit, file, new.templates, lines, places[edit])
+            yield SnapshotChange("changed", edit, file, new.templates, lines, places[edit])
 
 
-def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
+def _crd_changes(old: str, new: str, release: Release) -> Iterator[SnapshotChange]:
     """Yield a change for each CRD in crds/ that is added, removed or has another digest."""
     old_lines, new_lines = set(old.splitlines()), set(new.splitlines())
     before = {line.rpartition(" ")[0] for line in old_lines - new_lines}
@@ -81,10 +81,10 @@ def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
     for name in sorted(after):
         files = [crd.template for crd in release.crds if crd.name == name]
         if name in before:
-            yield Change("changed CRD", (), name, files, _CRD_ADVICE)
+            yield SnapshotChange("changed CRD", (), name, files, _CRD_ADVICE)
         else:
-            yield Change("new CRD", (), name, files)
-    yield from (Change("removed CRD", (), name) for name in sorted(before - after))
+            yield SnapshotChange("new CRD", (), name, files)
+    yield from (SnapshotChange("removed CRD", (), name) for name in sorted(before - after))
 
 
 def _renames(approved: Mapping[str, bytes], rendered: Texts) -> Iterator[tuple[str, str]]:

@@ -12,13 +12,13 @@ import pytest
 
 from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import sanitize
-from chartproof.testing.snapshots.report import Change, Result, color_of, describe
+from chartproof.testing.snapshots.report import Result, SnapshotChange, color_of, describe
 from chartproof.testing.snapshots.suite import DEFAULT, Suite
 
 TEST = "snapshot"
 """The test's name for a case in ci/NAME-values.yaml, where the file already names the case."""
 _RESULT = "chartproof"
-_SHOWN = pytest.StashKey[dict[tuple[Suite, Change], str]]()
+_SHOWN = pytest.StashKey[dict[tuple[Suite, SnapshotChange], str]]()
 
 
 class SnapshotTest(pytest.Item):
@@ -74,12 +74,12 @@ class SnapshotTest(pytest.Item):
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
 
-    def _abbreviate_if_shown(self, change: Change) -> Change:
+    def _abbreviate_if_shown(self, change: SnapshotChange) -> SnapshotChange:
         """Replace a diff that an earlier test has shown with a reference to that test."""
         first = self.config.stash.setdefault(_SHOWN, {}).setdefault((self.suite, change), self.case)
         if first == self.case or not change.lines:
             return change
-        return Change(f"changed as in case {first}", (), change.file)
+        return SnapshotChange(f"changed as in case {first}", (), change.file)
 
     def _colorize(self, line: str) -> str:
         color = color_of(line)

@@ -14,7 +14,7 @@ _MAX_LINES_PER_FILE, _MAX_LINES = 40, 100
 
 
 @dataclass(frozen=True)
-class Change:
+class SnapshotChange:
     """A difference from a snapshot. Changes with the same `label` and `edit` compare equal."""
 
     label: str
@@ -32,7 +32,7 @@ class Result:
 
     case: str
     failure: str = ""
-    changes: Sequence[Change] = ()
+    changes: Sequence[SnapshotChange] = ()
     skip_reason: str = ""
     unchanged: int = 0
     written: int = 0
@@ -61,7 +61,7 @@ def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterabl
     yield from ((cases, describe(changes)) for cases, changes in changes_by_cases.items())
 
 
-def describe(changes: Iterable[Change]) -> Iterator[str]:
+def describe(changes: Iterable[SnapshotChange]) -> Iterator[str]:
     """Yield each distinct change below a heading that names its files.
 
     Long diffs are truncated, but every heading is shown.
@@ -81,7 +81,7 @@ def describe(changes: Iterable[Change]) -> Iterator[str]:
         yield "To see every line, update the snapshots and run git diff."
 
 
-def _lines_by_heading(changes: Iterable[Change]) -> dict[str, list[str]]:
+def _lines_by_heading(changes: Iterable[SnapshotChange]) -> dict[str, list[str]]:
     occurrences = defaultdict(list)
     for change in changes:
         occurrences[change].append(change)

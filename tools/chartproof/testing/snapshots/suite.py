@@ -27,7 +27,7 @@ from chartproof.testing.snapshots.line_endings import other_checkouts
 from chartproof.testing.snapshots.location import read_pins
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.real_secrets import may_render_real_secrets
-from chartproof.testing.snapshots.report import Change, Result
+from chartproof.testing.snapshots.report import Result, SnapshotChange
 from chartproof.testing.snapshots.texts import Reread, render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.threads import parallel_map
@@ -144,11 +144,13 @@ class Suite:
             return result
 
         self._check_encoding(name, new)
-        changes = [Change("no longer rendered", (file,), file) for file in unused]
+        changes = [SnapshotChange("no longer rendered", (file,), file) for file in unused]
         if new:
             changes += explain(self._chart, self._masked_cases[name], approved, new, self._start)
         for file in self._misread(name, approved):
-            changes.append(Change("may be from chartproof 0.5.0", (), file, (), migration.ADVICE))
+            changes.append(
+                SnapshotChange("may be from chartproof 0.5.0", (), file, (), migration.ADVICE)
+            )
 
         for other, advice in self._render_other_checkouts(name) if new.keys() & approved else ():
             remaining = _differing(other, approved)
@@ -157,7 +159,7 @@ class Suite:
             if remaining.keys() < new.keys():
                 explained = min(new.keys() - remaining.keys())
                 changes.append(
-                    Change("changed by line endings", (), explained, (), advice.split("\n"))
+                    SnapshotChange("changed by line endings", (), explained, (), advice.split("\n"))
                 )
 
         failure = f"{pluralize(len(new) + len(unused), 'file')} to update in {folder}"
