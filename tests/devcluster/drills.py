@@ -21,7 +21,7 @@ from chartproof.errors import ChartproofError
 from chartproof.shell import run
 from devcluster import REPOSITORY
 from devcluster.engine import Image
-from devcluster.engines import docker, linux, oci
+from devcluster.engines import docker, oci
 from devcluster.engines.images import build_worker_image, export_image
 from devcluster.engines.node import cgroups, images, init
 from devcluster.engines.node.layout import NodeLayout
@@ -30,6 +30,7 @@ from devcluster.host.programs import KIND
 from devcluster.load import resolve_name
 from devcluster.progress import Progress
 from rabbitmq_workers.cli.dev.broker import IMAGE as BROKER_IMAGE
+from tests.support import system_calls
 from tests.support.commands import shell_lines
 from tests.support.default_images import default_image
 from tests.support.dev_terminal import declare_like_old_services, dev
@@ -155,7 +156,7 @@ def own_network() -> Iterator[None]:
             run(["ip", "link", "set", "lo", "up"])
             yield
         finally:
-            linux.join(Path(f"/proc/self/fd/{original.fileno()}"))
+            system_calls.join(Path(f"/proc/self/fd/{original.fileno()}"))
 
 
 @contextmanager

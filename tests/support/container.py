@@ -23,6 +23,7 @@ from typing import IO
 from chartproof.errors import ChartproofError
 from devcluster import REPOSITORY
 from devcluster.engines import linux
+from tests.support import system_calls
 
 FORWARDED_SIGNALS = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
 KILL = signal.SIGUSR1
@@ -72,7 +73,7 @@ class Container:
         _make_devices(ROOT / "dev")
         (ROOT / "proc").mkdir(exist_ok=True)
         linux.mount("proc", ROOT / "proc")
-        linux.make_read_only(ROOT)
+        system_calls.make_read_only(ROOT)
 
         os.chroot(ROOT)
         os.chdir("/")
@@ -112,11 +113,11 @@ def isolated(
     """
     outside = os.geteuid(), os.getegid()
     os.unshare(namespaces)
-    linux.map_user(*user, outside)
+    system_calls.map_user(*user, outside)
 
     child = os.fork()
     if child == 0:
-        linux.die_with_parent()
+        system_calls.die_with_parent()
         try:
             inside()
         except (OSError, ChartproofError) as error:
@@ -130,7 +131,7 @@ def isolated(
         signal.signal(received, lambda *_, sent=sent: os.kill(child, sent))
 
     # Use select, because a process can't start threads after unsharing its PID namespace.
-    ended = linux.open_process(child)
+    ended = system_calls.open_process(child)
     watched = [ended, *([lifeline.fileno()] if lifeline else [])]
     if ended not in select.select(watched, [], [])[0]:
         os.kill(child, signal.SIGKILL)
@@ -143,7 +144,7 @@ def main() -> None:
     """Run the container that standard input describes."""
     container = pickle.load(sys.stdin.buffer)  # noqa: S301 - `start` wrote this pickle
     if container.network:
-        linux.join(Path(container.network))
+        system_calls.join(Path(container.network))
 
     namespaces = os.CLONE_NEWUSER | os.CLONE_NEWNS | os.CLONE_NEWPID | os.CLONE_NEWUTS
     user = (container.user, container.group)
@@ -168,7 +169,9 @@ def _bind_mount(source: Path, target: Path, read_only: bool) -> None:
         target.mkdir(exist_ok=True)
     elif not target.exists():
         target.touch()
-    linux.bind(source, target, read_only=read_only)
+    linux.bind(source, target)
+    if read_only:
+        system_calls.make_read_only(target)
 
 
 def _make_devices(folder: Path) -> None:

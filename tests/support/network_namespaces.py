@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from types import TracebackType
 
-from devcluster.engines import linux
 from devcluster.host.debian import install_missing
+from tests.support import system_calls
 
 NETNS_FOLDER = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}
@@ -95,7 +95,7 @@ class NetworkNamespaces:
 def inside[Connected](namespace: Path, connect: Callable[[], Connected]) -> Connected:
     """Call `connect` in another network namespace, and return its connection or process."""
     # Joining a namespace affects only the calling thread. Its sockets stay in that namespace.
-    with ThreadPoolExecutor(1, initializer=linux.join, initargs=(namespace,)) as thread:
+    with ThreadPoolExecutor(1, initializer=system_calls.join, initargs=(namespace,)) as thread:
         return thread.submit(connect).result()
 
 

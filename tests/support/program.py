@@ -78,9 +78,9 @@ def _work(
     sys.stdout = os.fdopen(1, "w", closefd=False)
     sys.stderr = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
     if network:
-        from devcluster.engines import linux
+        from tests.support import system_calls
 
-        linux.join(network)
+        system_calls.join(network)
     os.environ.clear()
     os.environ.update(variables)
     sys.path[:0] = variables["PYTHONPATH"].split(os.pathsep)

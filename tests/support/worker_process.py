@@ -8,6 +8,7 @@ import urllib.request
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from threading import Condition, Thread
 from time import monotonic
@@ -15,8 +16,7 @@ from typing import Any
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from devcluster.engines import linux
-from tests.support import program
+from tests.support import program, system_calls
 
 WORKERS = program.WORKERS
 TIMEOUT_SECONDS = 120.0
@@ -90,7 +90,7 @@ class WorkerProcess:
         if self._network is None:
             return ask(port, path)
         # Joining a network namespace affects only the calling thread, so use a temporary one.
-        with ThreadPoolExecutor(1, initializer=linux.join, initargs=(self._network,)) as inside:
+        with ThreadPoolExecutor(1, initializer=partial(system_calls.join, self._network)) as inside:
             return inside.submit(ask, port, path).result()
 
     def metric(

@@ -4,24 +4,19 @@ import ctypes
 import enum
 import fcntl
 import os
-import signal
 import socket
 import struct
 from pathlib import Path
 
 _LIBC = ctypes.CDLL(None, use_errno=True)
-_PR_SET_PDEATHSIG = 1  # linux/prctl.h
 _MNT_DETACH = 2  # sys/mount.h
 _SIOCSIFFLAGS = 0x8914  # linux/sockios.h
 _IFF_UP = 1  # linux/if.h
-_SYS_PIDFD_OPEN = 434  # asm/unistd.h, the same on amd64 and arm64
 
 
 class _Mount(enum.IntFlag):
     """Flags of mount(2) (linux/mount.h)."""
 
-    READ_ONLY = 1
-    REMOUNT = 32
     BIND = 4096
     RECURSIVE = 16384
     PRIVATE = 1 << 18
@@ -34,32 +29,6 @@ def try_namespaces() -> None:
     keep_mounts_private()
     with socket.socket() as probe:  # `ip link set lo up`, where ip may be missing
         fcntl.ioctl(probe, _SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", _IFF_UP))
-
-
-def open_process(pid: int) -> int:
-    """Return a descriptor that is readable once a process has ended. Raises OSError.
-
-    This replaces os.pidfd_open, which conda's Pythons lack.
-    """
-    descriptor: int = _LIBC.syscall(_SYS_PIDFD_OPEN, pid, 0)
-    _check(min(descriptor, 0), "pidfd_open")
-    return descriptor
-
-
-def join(namespace: Path) -> None:
-    """Enter a namespace by its file under /proc. Raises OSError."""
-    with namespace.open() as file:
-        os.setns(file)
-
-
-def map_user(user: int, group: int, outside: tuple[int, int]) -> None:
-    """Map the `outside` uid and gid to `user` and `group` in a new user namespace."""
-    for file, text in (
-        ("uid_map", f"{user} {outside[0]} 1"),
-        ("setgroups", "deny"),
-        ("gid_map", f"{group} {outside[1]} 1"),
-    ):
-        Path("/proc/self", file).write_text(text)
 
 
 def keep_mounts_private() -> None:
@@ -86,23 +55,9 @@ def mount(kind: str, target: Path, options: str = "") -> None:
     _mount(kind, target, kind, _Mount(0), options)
 
 
-def bind(source: Path, target: Path, *, read_only: bool) -> None:
+def bind(source: Path, target: Path) -> None:
     """Bind-mount a file or folder, recursively. Raises OSError."""
     _mount(str(source), target, "", _Mount.BIND | _Mount.RECURSIVE)
-    if read_only:
-        make_read_only(target)
-
-
-def make_read_only(target: Path) -> None:
-    """Remount `target` read-only. Raises OSError."""
-    # In a user namespace, a remount must keep the mount's nosuid, nodev and noexec flags.
-    locked = os.statvfs(target).f_flag & (os.ST_NOSUID | os.ST_NODEV | os.ST_NOEXEC)
-    _mount("none", target, "", _Mount.REMOUNT | _Mount.BIND | _Mount.READ_ONLY | locked)
-
-
-def die_with_parent() -> None:
-    """Have the kernel kill this process when its parent exits. Raises OSError."""
-    _check(_LIBC.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL), 0, 0, 0), "prctl")
 
 
 def _mount(source: str, target: Path, kind: str, flags: int, options: str = "") -> None:

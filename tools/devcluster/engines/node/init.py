@@ -43,7 +43,7 @@ def enter_root(overlay: Mapping[str, str], binds: Mapping[str, str]) -> None:
     for target, source in {"/sys": "/sys", "/dev": "/dev", **binds}.items():
         folder_in_root = root / target.lstrip("/")
         folder_in_root.mkdir(parents=True, exist_ok=True)
-        linux.bind(Path(source), folder_in_root, read_only=False)
+        linux.bind(Path(source), folder_in_root)
 
     linux.pivot_root(root)
     # The kubelet needs mount propagation. Enable it last, because pivot_root refuses shared mounts.
