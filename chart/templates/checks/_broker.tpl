@@ -83,7 +83,8 @@ or if the tag has -management, as RabbitMQ's own tags do.
 
 {{/*
 Reports a memory limit that is too small, and a watermark at which the broker would block publishers
-always, or too late. In our runs, a broker was killed with 128Mi, and blocked publishers with 192Mi.
+always, or too late. The limit must be at least 256Mi, because a broker is killed with 128Mi, and
+blocks publishers with 192Mi. The watermark must be at least 64Mi, because an idle broker uses more.
 */}}
 {{- define "rabbitmq-workers.checks.memory" -}}
   {{- $memory := .facts.memory }}
