@@ -16,6 +16,7 @@ from tests.support.tools import HELM4, KUBECONFORM, kubernetes_schemas
 TIMEOUT_SECONDS = 600
 KUBERNETES = "1.34.0"
 _LINE_NUMBER = re.compile(r"(:|line )\d+")
+_QUOTED_LINE_NUMBER = re.compile(r"^ *\d+ \|", re.MULTILINE)
 _RANDOM_ENDING = re.compile(r"(?<=-test-)[a-z0-9]{5}\b")
 """Jenkins's test pod has another name in each render."""
 
@@ -31,6 +32,7 @@ class Alarm:
     def about(cls, chart: Path, severity: str, text: str) -> Alarm:
         """Create an alarm from a linter's message, without the chart's path and line numbers."""
         text = _RANDOM_ENDING.sub("", text.replace(str(chart), ""))
+        text = _QUOTED_LINE_NUMBER.sub("N |", text)
         return cls(severity, _LINE_NUMBER.sub(r"\1N", text))
 
 
