@@ -17,7 +17,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from tests.benchmarks.recall.corpus import DEVELOPMENT, HELD_OUT, read_charts, read_fixes
+from tests.benchmarks.recall.corpus import SEEN, UNSEEN, read_charts, read_fixes
 from tests.benchmarks.recall.linters import (
     TIMEOUT_SECONDS,
     chartproof_alarms,
@@ -30,7 +30,7 @@ from tests.benchmarks.recall.linters import (
 from tests.benchmarks.survey import CHARTPROOF, Outcome, figures, survey
 
 CHARTS = "charts"
-PARTS = (DEVELOPMENT, HELD_OUT, CHARTS)
+PARTS = (SEEN, UNSEEN, CHARTS)
 
 Commands = Mapping[str, Sequence[str]]
 
@@ -53,8 +53,8 @@ def main() -> None:
     print(json.dumps(results))
 
 
-def measure_fixes(half: str, commands: Commands, clones: Path, folder: Path) -> dict[str, Any]:
-    """Count the fixes in `half` by the worst lint alarm that each removes, and by diff's answer."""
+def measure_fixes(group: str, commands: Commands, clones: Path, folder: Path) -> dict[str, Any]:
+    """Count the fixes in `group` by the worst alarm that each removes, and by diff's answer."""
     linters = {name: partial(chartproof_alarms, command) for name, command in commands.items()}
     linters["helm"] = partial(helm_alarms)
     linters["kubeconform"] = partial(kubeconform_alarms)
@@ -62,7 +62,7 @@ def measure_fixes(half: str, commands: Commands, clones: Path, folder: Path) -> 
 
     counts: dict[str, Counter[str]] = defaultdict(Counter)
     for fix in read_fixes():
-        if fix.half != half:
+        if fix.group != group:
             continue
 
         print(f"{fix.repository} {fix.commit} {fix.chart}: {fix.bug}", flush=True)

@@ -7,8 +7,8 @@ fixes.csv has the five newest bug fixes of each of eight repositories, chosen be
 - It repairs something. Commits that only add an option, harden, drop a deprecation or serve the
   repository's CI are skipped. Whether a linter could find the bug plays no part.
 
-The rows alternate between the development half and the held-out half. We later changed lint for
-one held-out bug, Jenkins's cb24ba70ef69, so don't count that one as found.
+The rows alternate between the groups "seen", which may guide work on lint, and "unseen", which may
+not. If you change lint for an unseen bug, move that bug to the group "seen".
 
 charts.csv has those repositories' charts that need no download and aren't deprecated. From
 prometheus-community, it has only the first five by name.
@@ -22,7 +22,7 @@ from pathlib import Path
 from chartproof.git import Git
 from chartproof.shell import run
 
-DEVELOPMENT, HELD_OUT = "development", "held-out"
+SEEN, UNSEEN = "seen", "unseen"
 NOT_PART_OF_A_FIX = ("Chart.yaml", "ci", "tests", "unittests")
 """The files that are copied from the broken chart to the fixed one, so that only the fix differs.
 
@@ -53,7 +53,7 @@ class Source:
 class Fix(Source):
     """A commit that fixed a bug."""
 
-    half: str
+    group: str
     bug: str
 
     def unpack_both(self, clones: Path, folder: Path) -> tuple[Path, Path]:

@@ -3,16 +3,18 @@
 from collections import Counter
 from pathlib import Path
 
-from tests.benchmarks.recall.corpus import DEVELOPMENT, HELD_OUT, Fix, read_fixes
+from tests.benchmarks.page import PAGE
+from tests.benchmarks.recall.corpus import SEEN, UNSEEN, Fix, read_fixes
 from tests.benchmarks.recall.linters import Alarm, removed_alarms
 from tests.support.clones import commit
 
 
-def test_fixes_are_split_into_equal_halves() -> None:
+def test_page_gives_the_size_of_each_group() -> None:
     fixes = read_fixes()
+    sizes = Counter(fix.group for fix in fixes)
 
-    assert Counter(fix.half for fix in fixes) == {DEVELOPMENT: 20, HELD_OUT: 20}
-    assert len({fix.commit for fix in fixes}) == 40
+    assert f"| of {sizes[SEEN]} seen | of {sizes[UNSEEN]} unseen |" in PAGE.read_text()
+    assert sizes[SEEN] + sizes[UNSEEN] == len({fix.commit for fix in fixes}) == 40
 
 
 def test_fixed_chart_gets_neither_the_test_nor_the_version_of_its_fix(tmp_path: Path) -> None:
@@ -23,7 +25,7 @@ def test_fixed_chart_gets_neither_the_test_nor_the_version_of_its_fix(tmp_path: 
             (clone / name).write_text(text)
         commit(clone)
 
-    fix = Fix("owner/name", "HEAD", ".", DEVELOPMENT, "a bug")
+    fix = Fix("owner/name", "HEAD", ".", SEEN, "a bug")
     broken, fixed = fix.unpack_both(tmp_path, tmp_path / "unpacked")
 
     assert (broken / "values.yaml").read_text() == "broken"
@@ -33,7 +35,10 @@ def test_fixed_chart_gets_neither_the_test_nor_the_version_of_its_fix(tmp_path: 
 
 
 def test_alarm_that_only_moves_to_another_line_is_not_removed() -> None:
-    texts = {"broken": ["a.yaml:3: stays", "a.yaml:9: goes"], "fixed": ["a.yaml:4: stays"]}
+    texts = {
+        "broken": ["a.yaml:3: stays", "a.yaml:9: goes", "quotes\n    99 |  {{ tpl . }}"],
+        "fixed": ["a.yaml:4: stays", "quotes\n   101 |  {{ tpl . }}"],
+    }
 
     def lint(chart: Path) -> set[Alarm]:
         return {Alarm.about(chart, "error", f"{chart}/{text}") for text in texts[chart.name]}
