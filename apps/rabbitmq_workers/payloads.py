@@ -5,7 +5,7 @@ from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Callable
 from dataclasses import is_dataclass
 from types import NoneType
-from typing import Annotated, Any, Union, get_args, get_origin
+from typing import Annotated, Any, Union, get_args, get_origin, is_protocol
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
@@ -183,8 +183,7 @@ def is_message(annotation: Any) -> bool:
     if get_origin(annotation) is Union:
         return set(get_args(annotation)) == {Message, type(None)}
 
-    is_protocol = getattr(annotation, "_is_protocol", False) and get_origin(annotation) is None
-    return is_protocol or any(annotation is each for each in (Message, Any, object))
+    return is_protocol(annotation) or any(annotation is each for each in (Message, Any, object))
 
 
 class JsonDecoder:
