@@ -25,7 +25,7 @@ class NoClusterError(InputError):
 def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
     """Return the engine or context that the user named, or else the local engines.
 
-    We have never tested k3d, so it is a default candidate only if its cluster already exists.
+    The k3d engine is untested, so it is a default candidate only if its cluster already exists.
     """
     if context and engine:
         raise InputError("--context and --engine: use one or the other, not both")
