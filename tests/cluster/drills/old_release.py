@@ -1,4 +1,7 @@
-"""`make drills`: a release of an earlier version upgrades to today's, with all that it holds."""
+"""`make drills`: a release of an earlier version upgrades to today's, with all that it holds.
+
+The workers have no image, so each revision runs the library and the Python of its own chart.
+"""
 
 import json
 import re
@@ -14,7 +17,7 @@ from tests.cluster.support import batches
 from tests.cluster.support.own_images import FULLNAME, administrator_login, port_forward
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.release_client import ReleaseClient
-from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
+from tests.cluster.support.releases import delete_namespace, wait_for
 from tests.support.old_release import check_out, old_python_image, old_workers_command
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
@@ -33,6 +36,11 @@ def book(order: int, message: Message) -> None:
     shop, key = message.headers["shop"], message.original_routing_key
     print(f"booked {{order}} {{shop}} {{key}} attempt {{message.attempt}}.", flush=True)
 """
+AUDIT = """
+queues:
+  audit: {bindings: {events: [order.*]}}
+"""
+"""Nobody consumes this queue, so it counts the events that the exchange has routed."""
 ENTRIES = r"""
 consumer: {replicas: 0}
 policies:
@@ -69,6 +77,7 @@ else:
 """Ten orders expire each second, so that only the queue's policy keeps them."""
 ORDERS = 9000
 DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
+UPGRADED, ROLLED_BACK = range(30, 33), range(33, 36)
 
 
 @pytest.fixture
@@ -78,33 +87,44 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
     delete_namespace(user.target)
 
 
-def test_upgrade_keeps_messages_retries_dead_letters_and_passwords(user: Reader) -> None:
+def test_upgrade_and_rollback_keep_messages_bindings_and_passwords(user: Reader) -> None:
     old = check_out(user.folder / "old")
     user.target.cluster.load([old_python_image(old)])
     old_workers = old_workers_command(old)
     broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
+    (user.folder / "audit.yaml").write_text(AUDIT)
 
-    deploy(user, broken, old_workers, "old/chart")
+    deploy(user, broken, old_workers, "old/chart -f audit.yaml")
     publish(user, old_workers, [*DEAD, *DELAYED])
     wait_for(lambda: count_messages(user, "orders.d") == 20)
-    deploy(user, broken, old_workers, "old/chart --set consumer.replicas=0")
+    deploy(user, broken, old_workers, "old/chart -f audit.yaml --set consumer.replicas=0")
     publish(user, old_workers, [*BACKLOG])
     wait_for(lambda: count_messages(user, "orders") == 30)
     assert count_messages(user, "orders.dead") == 10
-    secrets = read_secrets(user)
+    secrets, bindings = read_secrets(user), event_bindings(user)
 
-    deploy(user, APP.format(is_fixed=True, keys=["order.*"]), "workers", "./chart")
+    deploy(user, APP.format(is_fixed=True, keys=["order.*"]), "workers", "./chart -f audit.yaml")
 
     assert read_secrets(user).items() >= secrets.items()
     assert "no such shop" in run_connected(user, "workers dead list orders")
     run_connected(user, "workers dead redrive orders")
-    attempts = dict.fromkeys([*DEAD, *BACKLOG], 1) | dict.fromkeys(DELAYED, 2)
+    publish(user, "workers", [*UPGRADED])
+    attempts = dict.fromkeys([*DEAD, *BACKLOG, *UPGRADED], 1) | dict.fromkeys(DELAYED, 2)
     wait_for(lambda: len(booked(user)) >= len(attempts))
     assert booked(user) == sorted(attempts.items())
 
     # The reconciler deletes only what has its mark, which the old one has written.
-    assert "retired" not in rabbitmqctl(user, "list_bindings routing_key")
+    assert ("orders", "retired.*") in bindings
+    assert event_bindings(user) == [("audit", "order.*"), ("orders", "order.*")]
     user.run("helm test own")
+
+    user.run("helm rollback own 2 --wait --timeout 10m")
+
+    assert read_secrets(user) == secrets
+    wait_for(lambda: event_bindings(user) == bindings)
+    publish(user, old_workers, [*ROLLED_BACK])
+    wait_for(lambda: count_messages(user, "orders") == len(ROLLED_BACK))
+    wait_for(lambda: count_messages(user, "audit") == len(attempts) + len(ROLLED_BACK))
 
 
 def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user: Reader) -> None:
@@ -138,8 +158,7 @@ def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user:
 def deploy(user: Reader, app: str, workers: str, chart: str) -> None:
     (user.folder / "app").mkdir(exist_ok=True)
     (user.folder / "app/shop.py").write_text(app)
-    image = worker_image_values(user.target.cluster)
-    upgrade = f"helm upgrade --install own {chart} -f {image} -f - --wait --timeout 10m"
+    upgrade = f"helm upgrade --install own {chart} -f - --wait --timeout 10m"
     user.run(f"(cd app && {workers} values shop:app) | {upgrade}")
 
 
@@ -162,6 +181,12 @@ def rabbitmqctl(user: Reader, words: str) -> str:
 def count_messages(user: Reader, prefix: str) -> int:
     rows = re.findall(r"(?m)^(\S+)\t(\d+)$", rabbitmqctl(user, "list_queues name messages"))
     return sum(int(count) for name, count in rows if name.startswith(prefix))
+
+
+def event_bindings(user: Reader) -> list[tuple[str, str]]:
+    """Return the queue and the routing key of each binding to the exchange `events`."""
+    rows = rabbitmqctl(user, "list_bindings source_name destination_name routing_key")
+    return sorted(re.findall(r"(?m)^events\t(\S+)\t(\S+)$", rows))
 
 
 def read_secrets(user: Reader) -> dict[str, str]:
@@ -193,8 +218,7 @@ def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user:
         "consumer": {"enabled": False},
     }
     (user.folder / "batch.json").write_text(json.dumps(values))
-    image = worker_image_values(user.target.cluster)
-    upgrade = f"helm upgrade --install own -f {image} -f batch.json --wait --timeout 10m"
+    upgrade = "helm upgrade --install own -f batch.json --wait --timeout 10m"
 
     user.run(f"{upgrade} old/chart --wait-for-jobs")
     wait_for(lambda: count_messages(user, "rows") == 100)
