@@ -49,6 +49,23 @@ def test_forgotten_second_file_loses_no_event_and_the_warning_says_how_to_unbind
     assert deployment.bindings("events") == set()
 
 
+def test_forgotten_virtual_host_keeps_its_bindings_although_another_file_states_them(deployment):
+    bound = merge(FIRST_FILE, SECOND_FILE)
+    place = {"vhost": "shop"}
+    third_file = {"vhosts": ["shop"], "exchanges": {"events": place}, "queues": {"orders": place}}
+    deployment.upgrade(merge(bound, third_file))
+
+    findings = deployment.upgrade(bound)
+
+    assert len(deployment.get("exchanges", "shop", "events", "bindings", "source")) == 2
+    (warning,) = (finding for finding in findings if finding.code == KEPT)
+    assert warning.subject == "queue orders in vhost shop"
+    assert "{}" not in warning.next_step  # That would unbind the new queue too.
+
+    deployment.upgrade(FIRST_FILE | {"queues": {"orders": {"bindings": {}}}})
+    assert deployment.get("exchanges", "shop", "events", "bindings", "source") == []
+
+
 def test_stated_bindings_replace_the_old_ones(deployment):
     deployment.upgrade(merge(FIRST_FILE, SECOND_FILE))
 

@@ -17,7 +17,6 @@ from admin.common.findings import (
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
-from admin.topology.marks import stating_value
 from admin.topology.objects import main_queue
 from admin.topology.plan import Difference, Edit, Plan
 
@@ -55,10 +54,13 @@ def _kept_finding(
     key: Key, bindings: list[Body], leftovers: list[Key], release: Release
 ) -> Finding:
     sources = list_briefly(sorted({binding["source"] for binding in bindings}))
-    values = " and ".join(sorted(set(map(stating_value, bindings))))
+    values = sorted({binding["value"] for binding in bindings})
     message = f"its bindings to {sources} left the values, but still bring it messages"
     step = "If a values file is missing, upgrade again with it."
-    step += f" To unbind, set {values} to {{}} in a values file"
+    if all(values):
+        step += f" To unbind, set {' and '.join(values)} to {{}} in a values file"
+    else:
+        step += " To unbind, delete the bindings in the management UI"
 
     if key in leftovers:
         message = f"no longer in the values, but still bound to {sources}, so it keeps filling"

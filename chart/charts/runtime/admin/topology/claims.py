@@ -38,8 +38,11 @@ class OwnedState:
     """The policies that an earlier owner made for a queue that is now this release's."""
     unrouted: list[Key] = field(default_factory=list)
     """The release's dead-letter exchanges that nothing uses, and that would mislead its workers."""
-    unstated: set[Key] = field(default_factory=set)
-    """The release's bindings that left the values, but that no value replaces."""
+    unstated: dict[Key, str] = field(default_factory=dict)
+    """The release's bindings that left the values, but that no value replaces.
+
+    Each has the path of its value, or "" if that value now binds in another virtual host.
+    """
     consumed: list[Key] = field(default_factory=list)
     """The queues of the release's consumers, owned or not."""
     needed_by_others: set[Key] = field(default_factory=set)
@@ -235,21 +238,29 @@ class _OwnershipResolver:
 
         # If another value takes over one of a list's routing keys, that value replaces the whole
         # list. This is how an app's bindings get from `queues` to `appBindings`, and back.
-        wanted = of_kind(self._desired.objects, "binding")
-        new_routes = {marks.route_of(binding) for key, binding in wanted if key not in own}
+        wanted = dict(of_kind(self._desired.objects, "binding"))
+        new_routes = {marks.route_of(binding) for key, binding in wanted.items() if key not in own}
         moved_lists = {
             _list_of(each) for each in own.values() if marks.route_of(each) in new_routes
         }
 
+        # A file with the `vhost` may be forgotten too, so bindings replace only those beside them.
+        vhosts = {
+            (marks.stating_value(binding), binding["destination"]): key.vhost
+            for key, binding in wanted.items()
+        }
+
         for key, binding in own.items():
-            is_stated = marks.stating_value(binding) in self._desired.stated_bindings
+            value = marks.stating_value(binding)
+            is_here = vhosts.get((value, binding["destination"]), key.vhost) == key.vhost
+            is_stated = is_here and value in self._desired.stated_bindings
             is_duplicate = marks.route_of(binding) in self._wanted_routes
             if is_stated or is_duplicate or _list_of(binding) in moved_lists:
                 continue
 
             is_obsolete = marks.is_claim(binding) or self._is_unused_dead_letter_route(binding)
             if not (is_obsolete or self._has_moved(destination_of(binding))):
-                self._state.unstated.add(key)
+                self._state.unstated[key] = value if is_here else ""
 
     def _is_unused_dead_letter_route(self, binding: Body) -> bool:
         """Return whether a binding leads from NAME.dead to NAME.dead, which nothing routes to."""

@@ -103,7 +103,7 @@ class Plan:
     leftovers: list[Key]
     """Queues and virtual hosts that left the values, but may hold messages."""
     kept_bindings: list[Body]
-    """Bindings that left the values, but still route messages."""
+    """Bindings that left the values, but still route messages. `value` is as in `unstated`."""
     differences: list[Difference]
     edits: list[Edit]
     conflicts: dict[Key, Finding]
@@ -164,7 +164,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     return Plan(
         changes=changes,
         leftovers=sorted(leftovers - owned.needed_by_others),
-        kept_bindings=[actual.objects[key] for key in kept],
+        kept_bindings=[{**actual.objects[key], "value": owned.unstated[key]} for key in kept],
         differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=owned.conflicts,
