@@ -1,5 +1,7 @@
 """A forgotten values file deletes no binding, while an app's bindings follow its code."""
 
+import json
+
 import pytest
 
 from admin.common.findings import KEPT
@@ -178,6 +180,23 @@ def test_app_takes_over_its_bindings_from_earlier_values(deployment, earlier):
 
     assert deployment.upgrade(generated(orders="")) == []
     assert deployment.bindings("events") == set()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "remaining"),
+    [({"x-owner": "chart"}, set()), ({}, {("orders", "order.*")})],
+    ids=["exported-by-0.6.0", "written-by-hand"],
+)
+def test_restored_binding_of_an_app_follows_its_code(deployment, arguments, remaining):
+    ends = {"source": "events", "destination": "orders", "destination_type": "queue"}
+    binding = {"vhost": "/", "routing_key": "order.*", "arguments": arguments, **ends}
+    secrets = {"backup": {"definitions.json": json.dumps({"bindings": [binding]})}}
+    restore = {"broker": {"definitions": {"existingSecret": "backup"}}}
+    deployment.upgrade(generated(orders="order.*") | restore, secrets)
+
+    deployment.upgrade(generated(orders="") | restore, secrets)
+
+    assert deployment.bindings("events") == remaining
 
 
 def test_queue_that_another_release_takes_later_keeps_no_binding_of_the_old_one(

@@ -3,7 +3,7 @@
 import hashlib
 import json
 import re
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 from admin.common.definitions import (
@@ -12,9 +12,11 @@ from admin.common.definitions import (
     IMPORT_ROLE,
     SECTIONS,
     Body,
+    Definitions,
     Key,
     index,
     key_of,
+    of_kind,
 )
 from admin.common.settings import RECONCILER_USER
 from admin.topology import marks
@@ -85,12 +87,15 @@ def _remove_marks(document: dict[str, Any]) -> set[Key]:
     return exported
 
 
-def without_owned(body: Body, owned: Container[Key]) -> Body:
+def without_owned(body: Body, owned: Definitions) -> Body:
     """Drop the chart's objects from an import. Virtual hosts stay, for their settings."""
+    # An export of 0.6.0 has an app's bindings without the app's mark.
+    routes = {marks.route_of(each) for _, each in of_kind(owned, "binding")} & body["exported"]
+
     document = dict(body["definitions"])
     for section, kind in SECTIONS.items():
         if section in document and kind != "vhost":
-            entries = document[section]
+            entries = (each for each in document[section] if key_of(kind, each) not in routes)
             document[section] = [each for each in entries if _marked_key(kind, each) not in owned]
     return {**body, "definitions": document}
 

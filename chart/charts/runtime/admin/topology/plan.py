@@ -139,7 +139,8 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
 
     replacements: dict[Key, Body] = {}
     for key, body in of_kind(wanted, "import"):
-        targets[key] = imports.without_owned(body, {*wanted, *actual.owned})
+        ours = {each: actual.objects[each] for each in actual.owned} | wanted
+        targets[key] = imports.without_owned(body, ours)
         is_new = actual.objects.get(key, {}).get("checksum") != body["checksum"]
         replacements |= imports.find_replacements(body, is_new)
 
