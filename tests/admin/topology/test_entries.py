@@ -12,6 +12,7 @@ from admin.common.definitions import APPLY_TO, UNSUPPORTED_KEYS
 from admin.common.findings import REFUSED
 from admin.reconciler import changes
 from admin.topology.objects import delay_queue_names
+from tests.admin.services import consuming
 from tests.support.deployment import OPERATOR, Values
 from tests.support.waiting import wait_until
 
@@ -268,6 +269,123 @@ def test_entry_does_not_displace_the_policies_of_a_queue_that_left_the_values(de
     assert obeyed(deployment, "orders.dead")[1] == {"delivery-limit": -1}
     assert obeyed(deployment, "orders.delay.5s")[1] == {"overflow": "reject-publish"}
     assert_settled(deployment)
+
+
+@pytest.mark.parametrize(
+    ("definition", "priority"),
+    [(TTL | {"expires": 600_000}, 0), (TTL, 100), ({"max-length": 5}, 1)],
+)
+def test_entry_loses_no_failed_message_of_another_release(
+    deployment, add_service, definition, priority
+):
+    billing = add_service("billing", "/")
+    billing.upgrade(consuming("jobs", "mails", mails={"deadLetter": {"queue": "lost"}}, lost=OFF))
+    stores = ("jobs.dead", "jobs.delay.6h", "lost")
+    assert [send(deployment, name) for name in stores] == [20, 20, 20]
+    before = deployment.get("policies")
+
+    deployment.upgrade({"policies": {"a": entry(".*", definition, priority)}})
+
+    rows = chosen(deployment)
+    for name in stores:
+        assert not dict(rows[name]["effective_policy_definition"]).keys() & definition.keys()
+        assert deployment.depth(name) == 20
+    assert dict(rows["jobs"]["effective_policy_definition"])["dead-letter-exchange"] == "jobs.dead"
+    assert "expires" not in json.dumps(rows)
+    assert billing.pod.reconcile() == []
+    assert_settled(deployment)
+
+    deployment.upgrade({})
+    assert sorted(deployment.get("policies"), key=str) == sorted(before, key=str)
+    assert len(deployment.pod.reconciler.deletions.findings()) == 1
+
+
+def test_route_in_an_entry_that_a_queue_outranks_does_not_hide_its_target(deployment, add_service):
+    queues = {"mails": {"deadLetter": {"queue": "mails-lost"}}, "mails-lost": OFF}
+    add_service("billing", "/").upgrade(consuming("mails", **queues))
+    route = {"dead-letter-exchange": "test.dead"}
+
+    deployment.upgrade({"policies": {"a": entry("^mails$", route, 2), "b": entry("^mails", TTL)}})
+
+    assert "message-ttl" not in obeyed(deployment, "mails-lost")[1]
+
+
+def test_retention_policy_applies_to_the_dead_letters_of_another_release(deployment, add_service):
+    add_service("billing", "/").upgrade(consuming("jobs"))
+
+    deployment.upgrade({"policies": {"a": entry(r"\.dead$", {"max-length": 5}, 101)}})
+
+    assert obeyed(deployment, "jobs.dead")[1] == {"max-length": 5, "delivery-limit": -1}
+
+
+def test_another_release_can_change_a_shielded_queue(deployment, add_service):
+    billing = add_service("billing", "/")
+    billing.upgrade(consuming("jobs", jobs={"maxLength": 5}))
+    deployment.upgrade({"policies": {"a": entry("^jobs$", {"consumer-timeout": 3_600_000}, 101)}})
+
+    billing.upgrade(consuming("jobs", jobs={"deadLetter": {"queue": "lost"}}, lost=OFF))
+    deployment.pod.reconcile()
+
+    own = deployment.policy("jobs", prefix=f"{billing.owner}:")
+    assert obeyed(deployment, "jobs")[1] == own | {"consumer-timeout": 3_600_000}
+
+
+def test_restored_export_has_no_copy_of_a_shield(deployment, add_service):
+    add_service("billing", "/").upgrade(consuming("jobs"))
+    deployment.upgrade({"policies": {"a": entry("^jobs$", TTL, 101)}})
+    export = json.dumps({"policies": [deployment.stored_policy("chart:amq.shield.jobs")]})
+    deployment.upgrade({})
+
+    restore = {"broker": {"definitions": {"existingSecret": "backup"}}}
+    deployment.upgrade(restore, {"backup": {"definitions.json": export}})
+
+    assert not [each for each in deployment.get("policies") if "shield" in each["name"]]
+
+
+def test_dead_letters_are_kept_if_only_an_argument_of_a_clients_queue_routes_them(deployment):
+    arguments = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "theirs-failed"}
+    deployment.send("PUT", "queues", "/", "theirs", durable=True, arguments=arguments)
+
+    deployment.upgrade({"queues": {"theirs-failed": OFF}, "policies": {"a": entry("^theirs", TTL)}})
+
+    assert "message-ttl" not in obeyed(deployment, "theirs-failed")[1]
+    assert send(deployment, "theirs") == 20
+    wait_until(lambda: deployment.depth("theirs-failed") == 20)
+    assert_settled(deployment)
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        ORDERS | {"policies": {"a": entry("^orders", {"max-length": 5})}},
+        {"queues": {"orders": OFF | {"maxLength": 5}}},
+    ],
+    ids=["entry", "own"],
+)
+def test_queue_keeps_its_limit_beside_a_clients_retry_queue(deployment, values):
+    deployment.send("PUT", "queues", "/", "orders-retry", durable=True, arguments=BACK_TO_ORDERS)
+
+    deployment.upgrade(values)
+
+    assert send(deployment, "orders") == deployment.depth("orders") < 20
+
+
+def test_imported_policy_just_above_an_entry_still_outranks_a_queues_policy(deployment):
+    deployment.send("PUT", "policies", "/", "old", **entry("^orders$", ROUTE, 2))
+
+    deployment.upgrade(ORDERS | {"policies": {"a": entry("^orders$", {"max-length": 5})}})
+
+    assert deployment.stored_policy("chart:orders")["priority"] < 2
+    assert obeyed(deployment, "orders") == ("old", ROUTE)
+
+
+def test_queues_policy_outranks_an_entry_as_soon_as_an_operators_policy_is_gone(deployment):
+    deployment.send("PUT", "policies", "/", "incident", **entry(".*", {"max-length": 99}, 50))
+    deployment.upgrade({"policies": {"a": entry(".*", TTL)}})
+
+    deployment.send("DELETE", "policies", "/", "incident")
+
+    assert obeyed(deployment, "test.dead")[1] == {"delivery-limit": -1}
 
 
 def test_refused_entry_fails_the_upgrade_and_the_queues_get_their_own_settings(deployment):

@@ -354,7 +354,9 @@ class _OwnershipResolver:
         rivals = [
             policy
             for key, policy in of_kind(self._actual.objects, "policy")
-            if key not in self._actual.owned and key not in self._state.superseded
+            if not (
+                key in self._actual.owned or key in self._state.superseded or marks.is_shield(key)
+            )
         ]
 
         for queue in sorted(self._own_queues):
@@ -363,8 +365,10 @@ class _OwnershipResolver:
                 continue
 
             type_ = queue_type(self._state.objects[queue])
+            shield = self._actual.objects.get(marks.shield(queue), own)
+            priority = max(own["priority"], shield["priority"])
             for rival in rivals:
-                outranks = rival["priority"] >= own["priority"] and applies(rival, queue, type_)
+                outranks = rival["priority"] >= priority and applies(rival, queue, type_)
                 if outranks and loses_dead_letters(own["definition"], rival["definition"]):
                     self._report_rival(queue, rival)
 

@@ -5,6 +5,9 @@ queue's own policy outranks every entry that matches, and gets a copy of the win
 
 Only the entries on the broker are merged, because the broker has accepted those. So a new entry
 takes three steps: the queues' policies rise above it, the entry is stored, and its keys are copied.
+
+On a shared broker, entries also match the queues of other releases, which can't act before an entry
+is stored. So such a queue gets a shield: a copy of its own policy, which takes the same steps.
 """
 
 from collections import defaultdict
@@ -28,7 +31,7 @@ from admin.common.findings import REFUSED, Finding
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.leftovers import placeholder
-from admin.topology.marks import delay_policy, queue_policy
+from admin.topology.marks import delay_policy, find_queue_owners, is_shield, queue_policy, shield
 from admin.topology.objects import DELAY_SECONDS, delay_target, policy_for_queue
 from admin.topology.routes import Routes
 
@@ -41,51 +44,74 @@ Definition = dict[str, Any]
 
 
 class Entries:
-    """The entries on the broker, and what they mean for the release's queues and leftovers."""
+    """The entries on the broker, and what they mean for the releases' queues and leftovers."""
 
     def __init__(self, wanted: Definitions, desired: Desired, actual: Actual) -> None:
         self._wanted = wanted
         self._desired = desired
         self._actual = actual.objects
 
+        ours = {key for key in (*wanted, *actual.owned) if key.kind == "queue"}
+        owners = find_queue_owners(actual.objects) | dict.fromkeys(ours, desired.owner)
+        self._owners = {queue: owner for queue, owner in owners.items() if owner}
+
+        own = {queue_policy(queue, desired.owner) for queue in self._owners} - desired.entries
+        own |= {delay_policy(queue, desired.owner) for queue in self._owners}
+        own |= set(filter(is_shield, actual.owned))
+        policies = dict(sorted(of_kind(actual.objects, "policy")))
+        self._stored = [policies[key] for key in policies if key in actual.owned and key not in own]
+        known = {*actual.owned, *(queue_policy(*each) for each in self._owners.items())}
+        self._foreign = [policies[key] for key in policies if key not in known]
+        self._entries = self._stored + [desired.objects[key] for key in desired.entries]
+
         # A queue's type and arguments can't change, so those on the broker count.
         found = {**wanted, **actual.objects}
+        concerned = self._owners if self._entries else ours
         self._queues = {
             key: queue
             for key, queue in of_kind(found, "queue")
-            if (key in wanted or key in actual.owned) and queue_type(queue) in APPLY_TO
+            if key in concerned and queue_type(queue) in APPLY_TO
         }
         self._main_queues = {group.main for group in desired.queue_groups}
         exchanges = (exchange for _, exchange in of_kind(found, "exchange"))
         self._routes = Routes(exchanges, (binding for _, binding in of_kind(found, "binding")))
 
-        own = {queue_policy(queue, desired.owner) for queue in self._queues} - desired.entries
-        own |= {delay_policy(queue, desired.owner) for queue in self._queues}
-        policies = dict(sorted(of_kind(actual.objects, "policy")))
-        self._stored = [policies[key] for key in policies if key in actual.owned and key not in own]
-        self._foreign = [policies[key] for key in policies if key not in actual.owned]
-        self._planned = [desired.objects[key] for key in desired.entries]
-
     def queue_policies(self) -> Iterator[tuple[Key, Body]]:
         """Yield the policies of the queues that need one."""
         sources = self._find_sources()
+        clients = self._find_clients_sources() if self._entries else {}
         delay_policies: dict[Key, Body] = {}
 
         for queue, body in self._queues.items():
             key, type_ = queue_policy(queue, self._desired.owner), queue_type(body)
+            key = key if self._is_ours(queue) else shield(queue)
             own = self._wanted.get(key, {})
             if key in self._desired.entries or (own and not applies(own, queue, type_)):
                 continue
 
+            # A client's retry queue dead-letters to a work queue, which should keep its limits. So
+            # a client's queue counts as a source only if what the limits drop would be lost.
             definition = self._merge(queue, sources[queue])
+            if queue in clients and self._find_targets(queue, definition) <= {queue}:
+                definition = self._merge(queue, sources[queue] | clients[queue])
+
             # A full dead-letter target that refused messages would hold up its sources.
             if not sources[queue]:
                 definition = _refuse_when_full(definition, body)
 
-            entries = self._stored + self._planned
-            above = [entry["priority"] + 1 for entry in entries if is_usable(entry, queue, type_)]
-            if not (definition or above) or (not own and self._obeys_foreign_policy(queue, above)):
+            usable = (entry for entry in self._entries if is_usable(entry, queue, type_))
+            above = [entry["priority"] + 1 for entry in usable]
+            is_needed = self._needs_shield(queue, above) if is_shield(key) else definition or above
+            if not is_needed:
                 continue
+
+            is_outranked = self._obeys_foreign_policy(queue, above)
+            if is_outranked and not own:
+                continue
+
+            # Don't rise to a tie with a foreign policy that is just above the entries.
+            if is_outranked and not self._obeys_foreign_policy(queue, [each + 1 for each in above]):
+                above = [each - 1 for each in above]
 
             priority = max([own.get("priority", self._desired.policy_priority), *above])
             policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
@@ -110,21 +136,32 @@ class Entries:
                 step = "Write a pattern that Python can read too, such as [0-9] for [[:digit:]]."
                 yield Finding("error", REFUSED, str(key), message, step)
 
+    def _is_ours(self, queue: Key) -> bool:
+        return self._owners[queue] == self._desired.owner
+
     def _own_settings(self, queue: Key) -> Definition:
-        policy = self._wanted.get(queue_policy(queue, self._desired.owner), {})
+        policies = self._wanted if self._is_ours(queue) else self._actual
+        policy = policies.get(queue_policy(queue, self._owners[queue]), {})
         return dict(policy.get("definition", {}))
+
+    def _needs_shield(self, queue: Key, above: list[int]) -> bool:
+        """Return whether another release's queue has no policy that outranks the entries."""
+        own = self._actual.get(queue_policy(queue, self._owners[queue]))
+        return any(not own or own["priority"] < priority for priority in above)
 
     def _obeys_foreign_policy(self, queue: Key, above: list[int]) -> bool:
         """Return whether somebody else's policy already keeps the entries away from a queue."""
         type_ = queue_type(self._queues[queue])
-        others = (policy for policy in self._foreign if is_usable(policy, queue, type_))
-        return any(all(other["priority"] >= each for each in above) for other in others)
+        higher = (each for each in self._foreign if all(each["priority"] >= it for it in above))
+        return any(is_usable(policy, queue, type_) for policy in higher)
 
     def _is_delay_queue(self, queue: Key) -> bool:
         return bool(delay_target(queue.name)) and queue not in self._main_queues
 
     def _may_merge(self, entry: Body, queue: Key) -> bool:
         if self._is_delay_queue(queue):
+            return False
+        if not (self._is_ours(queue) or self._needs_shield(queue, [entry["priority"] + 1])):
             return False
 
         # A leftover whose policy loses its limits must not get those of a lower entry instead.
@@ -173,6 +210,15 @@ class Entries:
                 if queue not in self._queues and is_usable(entry, queue, queue_type(body)):
                     for target in self._find_targets(queue, entry["definition"]):
                         sources[target].add(queue.name)
+        return sources
+
+    def _find_clients_sources(self) -> Mapping[Key, set[str]]:
+        """Return the names of the clients' queues whose arguments dead-letter to each queue."""
+        sources = defaultdict(set)
+        for queue, _ in of_kind(self._actual, "queue"):
+            if queue not in self._queues and not self._is_delay_queue(queue):
+                for target in self._find_targets(queue, {}):
+                    sources[target].add(queue.name)
         return sources
 
     def _find_targets(self, queue: Key, definition: Definition) -> set[Key]:

@@ -77,7 +77,8 @@ def _remove_marks(document: dict[str, Any]) -> set[Key]:
         for entry in document[section]:
             key = key_of(kind, entry)
             is_own = own_exchange in (key.name, entry.get("source")) or is_private(key)
-            if is_own or (kind in ("user", "permission") and key.name == RECONCILER_USER):
+            is_reconciler = kind in ("user", "permission") and key.name == RECONCILER_USER
+            if is_own or is_reconciler or marks.is_shield(key):
                 continue
 
             kept.append(marks.unmark(kind, entry, BROKER_OWNER))

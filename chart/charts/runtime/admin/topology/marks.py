@@ -32,6 +32,8 @@ PREFIX = "owner:"
 OWNER, APP = "x-owner", "x-app"
 DELAY_POLICY = "amq.delay."
 """The prefix of a policy for delay queues. RabbitMQ allows no queue of such a name."""
+SHIELD = f"{BROKER_OWNER}:amq.shield."
+"""The prefix of a policy that keeps the entries of `policies` away from another release's queue."""
 HOLDER, SUCCESSOR = "claim", "next"
 """The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 
@@ -127,6 +129,16 @@ def delay_policy(queue: Key, owner: str) -> Key:
 def is_delay_policy(key: Key) -> bool:
     """Return whether one of a release's objects is a policy for delay queues."""
     return key.kind == "policy" and key.name.partition(":")[2].startswith(DELAY_POLICY)
+
+
+def shield(queue: Key) -> Key:
+    """Return the key of a queue's shield. Unlike `queue_policy`, it is no mark of ownership."""
+    return Key("policy", queue.vhost, f"{SHIELD}{queue.name}")
+
+
+def is_shield(key: Key) -> bool:
+    """Return whether an object is the shield of a queue."""
+    return key.kind == "policy" and key.name.startswith(SHIELD)
 
 
 def split_queue_policy(policy: Key) -> tuple[Key, str]:
