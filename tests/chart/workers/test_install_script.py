@@ -123,6 +123,14 @@ def image(index: Index, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "packages"
 
 
+@pytest.mark.parametrize("command", ["run", "produce", "publish", "dead", "dead redrive"])
+def test_help_in_a_pod_is_complete(image: Path, command: str) -> None:
+    words = [*command.split(), "--help"]
+    in_a_pod = subprocess.check_output([image / "bin/workers", *words], env={})
+    complete = subprocess.check_output([sys.executable, "-m", "rabbitmq_workers", *words], env={})
+    assert in_a_pod == complete
+
+
 def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) -> None:
     usage = subprocess.check_output([image / "bin/workers", "--help"], text=True, env={})
     complete = subprocess.check_output(
