@@ -73,7 +73,7 @@ def long(message: Message) -> None:
     worker = shop.run(source)
     worker.wait_for("connected")
 
-    publish(shop, stale_after(1, "long"), stale_after(1))
+    publish(shop, stale_after(4, "long"), stale_after(4))
 
     worker.until(lambda: worker.find("skipped"), "a skip")
     assert events(worker, "waited", "ran", "skipped") == ["waited", "skipped"]
