@@ -56,6 +56,7 @@ def exported_metrics(paths: list[str]) -> LabelsByMetric:
     reconciler = Reconciler(Settings(Path()))
     reconciler.certificate_expiry = 1.0  # As after a pass over TLS.
     reconciler.stuck = [{"vhost": "/", "name": QUEUE, "arguments": {}, "messages_dlx": 1}]
+    reconciler.forgotten = [{"vhost": "/", "name": QUEUE, "arguments": {}, "messages": 1}]
     texts.append("".join(server.metrics(Loop(reconciler))))
     found: LabelsByMetric = {}
     for text in texts:
