@@ -82,7 +82,7 @@ def test_old_archive_is_refused_until_dependencies_replaces_it(
 
     assert run("dependencies", "mall").code == 0
     assert archives() == ["shop-1.1.0.tgz"]
-    assert 'shop.key: "1.0.0" -> "1.1.0"' in run("diff", "git:HEAD~", "mall").out
+    assert 'use0.key: "1.0.0" -> "1.1.0"' in run("diff", "git:HEAD~", "mall").out
 
     git(Path.cwd(), "clone", ".", "fresh")
     run("dependencies", "fresh/mall")
