@@ -379,9 +379,13 @@ def test_imported_policy_just_above_an_entry_still_outranks_a_queues_policy(depl
     assert obeyed(deployment, "orders") == ("old", ROUTE)
 
 
-def test_queues_policy_outranks_an_entry_as_soon_as_an_operators_policy_is_gone(deployment):
-    deployment.send("PUT", "policies", "/", "incident", **entry(".*", {"max-length": 99}, 50))
+@pytest.mark.parametrize("priority", [2, 50])
+def test_queues_policy_outranks_an_entry_as_soon_as_an_operators_policy_is_gone(
+    deployment, priority
+):
+    deployment.send("PUT", "policies", "/", "incident", **entry(".*", {"max-length": 99}, priority))
     deployment.upgrade({"policies": {"a": entry(".*", TTL)}})
+    assert_settled(deployment)
 
     deployment.send("DELETE", "policies", "/", "incident")
 

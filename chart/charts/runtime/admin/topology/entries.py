@@ -109,9 +109,9 @@ class Entries:
             if is_outranked and not own:
                 continue
 
-            # Don't rise to a tie with a foreign policy that is just above the entries.
+            # Stay between the entries and a foreign policy just above them, without a tie.
             if is_outranked and not self._obeys_foreign_policy(queue, [each + 1 for each in above]):
-                above = [each - 1 for each in above]
+                above = [each - 0.5 for each in above]
 
             priority = max([own.get("priority", self._desired.policy_priority), *above])
             policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
@@ -144,12 +144,12 @@ class Entries:
         policy = policies.get(queue_policy(queue, self._owners[queue]), {})
         return dict(policy.get("definition", {}))
 
-    def _needs_shield(self, queue: Key, above: list[int]) -> bool:
+    def _needs_shield(self, queue: Key, above: list[float]) -> bool:
         """Return whether another release's queue has no policy that outranks the entries."""
         own = self._actual.get(queue_policy(queue, self._owners[queue]))
         return any(not own or own["priority"] < priority for priority in above)
 
-    def _obeys_foreign_policy(self, queue: Key, above: list[int]) -> bool:
+    def _obeys_foreign_policy(self, queue: Key, above: list[float]) -> bool:
         """Return whether somebody else's policy already keeps the entries away from a queue."""
         type_ = queue_type(self._queues[queue])
         higher = (each for each in self._foreign if all(each["priority"] >= it for it in above))

@@ -127,7 +127,7 @@ def main_queue(queue: Key) -> Key:
     return queue._replace(name=name.removesuffix(".dead"))
 
 
-def policy_for_queue(queue: Key, type_: str, definition: Body, priority: int) -> Body:
+def policy_for_queue(queue: Key, type_: str, definition: Body, priority: float) -> Body:
     """Describe a policy that matches only one queue, and is named after it."""
     return {
         "name": queue.name,
