@@ -370,6 +370,16 @@ def test_queue_keeps_its_limit_beside_a_clients_retry_queue(deployment, values):
     assert send(deployment, "orders") == deployment.depth("orders") < 20
 
 
+@pytest.mark.parametrize(("limit", "kept"), [(1000, 1000), (3, None)])
+def test_entry_can_only_raise_the_delivery_limit_of_a_dead_letter_target(deployment, limit, kept):
+    deployment.send("PUT", "queues", "/", "orders-retry", durable=True, arguments=BACK_TO_ORDERS)
+    policies = {"a": entry("^orders$", {"delivery-limit": limit})}
+
+    deployment.upgrade({"queues": {"orders": OFF}, "policies": policies})
+
+    assert obeyed(deployment, "orders")[1].get("delivery-limit") == kept
+
+
 def test_imported_policy_just_above_an_entry_still_outranks_a_queues_policy(deployment):
     deployment.send("PUT", "policies", "/", "old", **entry("^orders$", ROUTE, 2))
 

@@ -39,6 +39,7 @@ EXCHANGE, ROUTING_KEY = "dead-letter-exchange", "dead-letter-routing-key"
 LENGTHS = {"max-length", "max-length-bytes"}
 RETENTION = {*LENGTHS, "message-ttl", "max-age", "overflow"}
 """The keys with which an entry takes messages out of a queue."""
+DEFAULT_DELIVERY_LIMIT = 20
 
 Definition = dict[str, Any]
 
@@ -182,7 +183,7 @@ class Entries:
             return own
 
         entry = max(matching, key=lambda entry: entry["priority"])
-        added = _harmless_keys(entry, queue_type(self._queues[queue]), sources)
+        added = _harmless_keys(entry, own, queue_type(self._queues[queue]), sources)
         merged = own | added
         if merged.get(EXCHANGE) != own.get(EXCHANGE) and ROUTING_KEY not in added:
             merged.pop(ROUTING_KEY, None)
@@ -239,7 +240,7 @@ def _delay_pattern(queue: Key) -> str:
     return rf"^{escape(delay_target(queue.name))}\.delay\.({'|'.join(DELAY_SECONDS)})$"
 
 
-def _harmless_keys(entry: Body, type_: str, sources: set[str]) -> Definition:
+def _harmless_keys(entry: Body, own: Definition, type_: str, sources: set[str]) -> Definition:
     """Return an entry's definition without the keys that would lose a queue's messages."""
     definition = entry["definition"]
     harmful = {"expires"}
@@ -247,8 +248,10 @@ def _harmless_keys(entry: Body, type_: str, sources: set[str]) -> Definition:
     # A quorum queue lacks this kind of overflow, and drops its oldest messages instead.
     if type_ == "quorum" and definition.get("overflow") == "reject-publish-dlx":
         harmful.add("overflow")
-    # Looking at a dead letter counts as a delivery.
-    if sources and definition.get("delivery-limit", 0) >= 0:
+    # Looking at a dead letter counts as a delivery, so an entry may only raise that limit.
+    limit = definition.get("delivery-limit", 0)
+    is_higher = limit < 0 or limit > own.get("delivery-limit", DEFAULT_DELIVERY_LIMIT) >= 0
+    if sources and not is_higher:
         harmful.add("delivery-limit")
     # Only an entry that is aimed at the dead letters, and not at their source, may drop them.
     if any(matches(entry["pattern"], source) for source in sources):
