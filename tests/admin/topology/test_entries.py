@@ -389,6 +389,17 @@ def test_imported_policy_just_above_an_entry_still_outranks_a_queues_policy(depl
     assert obeyed(deployment, "orders") == ("old", ROUTE)
 
 
+def test_advice_undoes_an_edit_of_a_policy_between_an_entry_and_an_imported_one(deployment):
+    deployment.send("PUT", "policies", "/", "old", **entry("^orders$", ROUTE, 2))
+    deployment.upgrade(ORDERS | {"policies": {"a": entry("^orders$", {"max-length": 5})}})
+    deployment.edit_policy("orders", {"max-length": 9})
+    (finding,) = deployment.pod.reconcile()
+
+    deployment.follow(finding)
+
+    assert deployment.policy("orders")["max-length"] == 5
+
+
 @pytest.mark.parametrize("priority", [2, 50])
 def test_queues_policy_outranks_an_entry_as_soon_as_an_operators_policy_is_gone(
     deployment, priority

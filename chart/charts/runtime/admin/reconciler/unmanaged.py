@@ -152,7 +152,8 @@ def _edit_finding(edit: Edit, release: Release) -> Finding:
     ]
     message = f"edited by hand, and left so: {'; '.join(details)}"
 
-    options = [f"--{name}={kept[name]}" for name in ("vhost", "apply-to", "priority")]
+    options = [f"--{name}={kept[name]}" for name in ("vhost", "apply-to")]
+    options.append(f"--priority={int(kept['priority'])}")  # rabbitmqctl takes no fraction.
     arguments = [kept["name"], kept["pattern"], json.dumps(wanted)]
     command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
     step = f"Put the change into the values. To undo it, which may drop messages: {command}"
