@@ -117,10 +117,9 @@ def test_dry_run_of_the_lint_guide_finds_what_only_the_server_refuses(tmp_path: 
 def test_release_size_estimate_is_at_most_four_percent_below_helms(
     kubectl: Kubectl, cluster: Cluster, tmp_path: Path
 ) -> None:
-    source = Path(shell.__file__).parent
-    files = {
-        f"files/{number}.txt": it.read_text() for number, it in enumerate(source.rglob("*.py"))
-    }
+    # Take only some of the modules, so that the release fits however chartproof grows.
+    modules = sorted(Path(shell.__file__).parent.rglob("*.py"))[:150]
+    files = {f"files/{number}.txt": it.read_text() for number, it in enumerate(modules)}
     noise = random.Random(1).randbytes(300_000).hex()  # noqa: S311 - no secret
     files |= {
         "noise.txt": noise[:300_000],

@@ -527,7 +527,13 @@
     spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: a, volumeHandle: a}}
   at: [spec]
   accepted:
-    - {storageClassName: "", persistentVolumeReclaimPolicy: ""}
+    # The test cluster's admission policy allows only such a local volume.
+    - storageClassName: ""
+      persistentVolumeReclaimPolicy: ""
+      csi: null
+      local: {path: /var/lib/volumes/volume-accepted-1}
+      nodeAffinity:
+        required: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}]}
   refused:
     - {volumeMode: ""}
     - {volumeAttributesClassName: ""}
