@@ -38,7 +38,8 @@ def local_image() -> StandIn:
     """Return a stand-in made of this machine's programs, this Python environment and apps/."""
     system = [Path("/", name) for name in (*SYSTEM, "etc/ld.so.cache", "etc/ssl")]
     mounted = [path for path in system if path.exists()]
-    for folder in (Path(sys.base_prefix), Path(sys.prefix), REPOSITORY / "apps"):
+    python = Path(sys.base_prefix)  # It may be a link, as in pyenv's folder.
+    for folder in (python, python.resolve(), Path(sys.prefix), REPOSITORY / "apps"):
         if not any(map(folder.is_relative_to, mounted)):
             mounted.append(folder)
 
