@@ -554,3 +554,12 @@ def test_generated_entries_lose_no_dead_letter_and_no_waiting_retry(deployment, 
     assert deployment.depth("q0.delay.6h") == 3
     assert not [name for name, row in rows.items() if "entry-" in (row["policy"] or "")]
     assert_settled(deployment)
+
+
+def test_deleted_limits_are_reported_if_their_queue_has_left_the_values(deployment):
+    deployment.upgrade({"queues": {"audit": {"messageTtlSeconds": 3, **OFF}}})
+
+    deployment.upgrade({})
+
+    deleted = deployment.pod.reconciler.deletions.findings()
+    assert [each.subject for each in deleted] == ["policy chart:audit"]

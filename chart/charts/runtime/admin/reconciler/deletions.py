@@ -2,7 +2,7 @@
 
 from time import gmtime, strftime, time
 
-from admin.common.definitions import Body, Definitions, Key, applies, of_kind, queue_type
+from admin.common.definitions import Body, Definitions, Key, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
@@ -50,19 +50,11 @@ def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
         return False
 
     queue = _generated_for(key, body)
-    if queue is None:
-        return True
-    return queue in actual.owned and not _may_serve_an_entry(key, queue, actual)
-
-
-def _may_serve_an_entry(key: Key, queue: Key, actual: Actual) -> bool:
-    """Return whether a queue's policy may have existed only to outrank an entry of `policies`."""
-    if key.kind != "policy" or "dead-letter-exchange" in actual.objects[key]["definition"]:
+    # If the queue is still in the values, a policy without a route may have served only an entry.
+    has_no_route = key.kind == "policy" and "dead-letter-exchange" not in body["definition"]
+    if has_no_route and queue in desired:
         return False
-
-    type_ = queue_type(actual.objects[queue])
-    others = (body for other, body in of_kind(actual.objects, "policy") if other != key)
-    return any(applies(policy, queue, type_) for policy in others)
+    return queue is None or queue in actual.owned
 
 
 def _has_duplicate(binding: Key, objects: Definitions) -> bool:
