@@ -40,7 +40,7 @@ def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
     body = actual.objects[key]
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
-    if marks.is_delay_policy(key) or marks.is_shield(key):
+    if marks.only_protects(key):
         return False
     if key.kind == "binding" and _has_duplicate(key, {**actual.objects, **desired}):
         return False

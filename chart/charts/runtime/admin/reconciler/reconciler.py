@@ -8,7 +8,7 @@ from time import monotonic
 from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
 from admin.common import dead_letters
-from admin.common.definitions import IMPORT_ROLE, Body, Key, destination_of, index, of_kind
+from admin.common.definitions import IMPORT_ROLE, Body, Key, index, of_kind
 from admin.common.errors import AdminError, ApiError, InputError, UnreachableError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
@@ -93,7 +93,7 @@ class Reconciler:
         if all(node.running for node in nodes):  # Otherwise listing the queues may hang.
             queues = _list_queues(api, release, plan)
             self.stuck = list(filter(dead_letters.count_stuck, queues.values()))
-            forgotten = set(map(destination_of, plan.kept_bindings)) & set(plan.leftovers)
+            forgotten = {each.destination for each in plan.kept_bindings} & set(plan.leftovers)
             self.forgotten = [queue for key, queue in queues.items() if key in forgotten]
         if actual.paused_since:
             return [*desired.findings, paused_finding(actual.paused_since, plan, release)]

@@ -4,7 +4,7 @@ import json
 import shlex
 from collections.abc import Iterator, Mapping
 
-from admin.common.definitions import Body, Key, destination_of, index, of_kind
+from admin.common.definitions import Key, index, of_kind
 from admin.common.findings import (
     DIFFERS,
     EDITED,
@@ -17,6 +17,7 @@ from admin.common.findings import (
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
+from admin.topology.claims import KeptBinding
 from admin.topology.objects import main_queue
 from admin.topology.plan import Difference, Edit, Plan
 
@@ -32,9 +33,9 @@ def unmanaged_findings(
     """Yield a finding for each kept binding, leftover, difference and edit."""
     yield from plan.notices
 
-    kept: dict[Key, list[Body]] = {}
+    kept: dict[Key, list[KeptBinding]] = {}
     for binding in plan.kept_bindings:
-        kept.setdefault(destination_of(binding), []).append(binding)
+        kept.setdefault(binding.destination, []).append(binding)
     for key, bindings in sorted(kept.items()):
         yield _kept_finding(key, bindings, plan.leftovers, release)
 
@@ -51,13 +52,13 @@ def unmanaged_findings(
 
 
 def _kept_finding(
-    key: Key, bindings: list[Body], leftovers: list[Key], release: Release
+    key: Key, bindings: list[KeptBinding], leftovers: list[Key], release: Release
 ) -> Finding:
-    sources = list_briefly(sorted({binding["source"] for binding in bindings}))
-    values = sorted({binding["value"] for binding in bindings})
+    sources = list_briefly(sorted({binding.source for binding in bindings}))
+    values = sorted({binding.value for binding in bindings if binding.value})
     message = f"its bindings to {sources} left the values, but still bring it messages"
     step = "If a values file is missing, upgrade again with it."
-    if all(values):
+    if all(binding.value for binding in bindings):
         step += f" To unbind, set {' and '.join(values)} to {{}} in a values file"
     else:
         step += " To unbind, delete the bindings in the management UI"

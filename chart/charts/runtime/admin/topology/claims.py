@@ -9,6 +9,7 @@ A queue is "foreign" if another release owns it, or if it was declared by hand o
 """
 
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from admin.common.definitions import (
     BROKER_OWNER,
@@ -29,6 +30,15 @@ from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
 from admin.topology.unrouted import find_dead_letter_exchange, find_users
 
 
+class KeptBinding(NamedTuple):
+    """A binding that left the values, but still routes messages."""
+
+    source: str
+    destination: Key
+    value: str | None
+    """The path of the value that can unbind it, unless that value binds in another virtual host."""
+
+
 @dataclass
 class OwnedState:
     """The part of the desired state that is this release's to apply."""
@@ -38,11 +48,8 @@ class OwnedState:
     """The policies that an earlier owner made for a queue that is now this release's."""
     unrouted: list[Key] = field(default_factory=list)
     """The release's dead-letter exchanges that nothing uses, and that would mislead its workers."""
-    unstated: dict[Key, str] = field(default_factory=dict)
-    """The release's bindings that left the values, but that no value replaces.
-
-    Each has the path of its value, or "" if that value now binds in another virtual host.
-    """
+    unstated: dict[Key, KeptBinding] = field(default_factory=dict)
+    """The release's bindings that left the values, but that no value replaces."""
     consumed: list[Key] = field(default_factory=list)
     """The queues of the release's consumers, owned or not."""
     needed_by_others: set[Key] = field(default_factory=set)
@@ -259,8 +266,10 @@ class _OwnershipResolver:
                 continue
 
             is_obsolete = marks.is_claim(binding) or self._is_unused_dead_letter_route(binding)
-            if not (is_obsolete or self._has_moved(destination_of(binding))):
-                self._state.unstated[key] = value if is_here else ""
+            destination = destination_of(binding)
+            if not (is_obsolete or self._has_moved(destination)):
+                kept = KeptBinding(binding["source"], destination, value if is_here else None)
+                self._state.unstated[key] = kept
 
     def _is_unused_dead_letter_route(self, binding: Body) -> bool:
         """Return whether a binding leads from NAME.dead to NAME.dead, which nothing routes to."""

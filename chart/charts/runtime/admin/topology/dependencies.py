@@ -82,16 +82,12 @@ def _would_displace(change: Change, other: Change) -> bool:
     if not (is_stored and change.key.kind == other.key.kind == "policy"):
         return False
 
-    if _only_protects(other.key):
-        return not _only_protects(change.key) and other.key.vhost == change.key.vhost
+    if marks.only_protects(other.key):
+        return not marks.only_protects(change.key) and other.key.vhost == change.key.vhost
 
     queues = (queue for _, queue, _ in marks.find_queue_policies({other.key: other.new}))
     pattern = change.new["pattern"]
     return any(each.vhost == change.key.vhost and matches(pattern, each.name) for each in queues)
-
-
-def _only_protects(policy: Key) -> bool:
-    return marks.is_delay_policy(policy) or marks.is_shield(policy)
 
 
 def _replaces(other: Change, change: Change, actual: Definitions) -> bool:

@@ -90,42 +90,21 @@ class Entries:
             if key in self._desired.entries or (own and not applies(own, queue, type_)):
                 continue
 
-            # A client's retry queue dead-letters to a work queue, which should keep its limits. So
-            # a client's queue counts as a source only if what the limits drop would be lost.
-            definition = self._merge(queue, sources[queue])
-            if queue in clients and self._find_targets(queue, definition) <= {queue}:
-                definition = self._merge(queue, sources[queue] | clients[queue])
-
-            # A full dead-letter target that refused messages would hold up its sources.
-            if not sources[queue]:
-                definition = _refuse_when_full(definition, body)
-
+            definition = self._choose_definition(queue, sources[queue], clients.get(queue, set()))
             usable = (entry for entry in self._entries if is_usable(entry, queue, type_))
             above = [entry["priority"] + 1 for entry in usable]
             is_needed = self._needs_shield(queue, above) if is_shield(key) else definition or above
-            if not is_needed:
+            if not is_needed or (not own and self._obeys_foreign_policy(queue, above)):
                 continue
 
-            is_outranked = self._obeys_foreign_policy(queue, above)
-            if is_outranked and not own:
-                continue
-
-            # Stay between the entries and a foreign policy just above them, without a tie.
-            if is_outranked and not self._obeys_foreign_policy(queue, [each + 1 for each in above]):
-                above = [each - 0.5 for each in above]
-
-            priority = max([own.get("priority", self._desired.policy_priority), *above])
+            priority = self._choose_priority(queue, own, above)
             policy = policy_for_queue(queue, type_, definition or placeholder(body), priority)
             if definition or not self._is_delay_queue(queue):
                 yield key, {**policy, "name": key.name}
-                continue
+            else:
+                delay_policies[queue] = policy
 
-            # Four delay queues share one policy, because RabbitMQ is slow to store many.
-            key = delay_policy(queue, self._desired.owner)
-            if priority >= delay_policies.get(key, policy)["priority"]:
-                delay_policies[key] = {**policy, "name": key.name, "pattern": _delay_pattern(queue)}
-
-        yield from delay_policies.items()
+        yield from _group_delay_policies(delay_policies, self._desired.owner).items()
 
     def findings(self) -> Iterator[Finding]:
         """Refuse each entry that might apply to a queue, but whose pattern Python can't read."""
@@ -144,6 +123,27 @@ class Entries:
         policies = self._wanted if self._is_ours(queue) else self._actual
         policy = policies.get(queue_policy(queue, self._owners[queue]), {})
         return dict(policy.get("definition", {}))
+
+    def _choose_definition(self, queue: Key, sources: set[str], clients: set[str]) -> Definition:
+        """Return a queue's settings. `sources` and the `clients`' queues dead-letter to it."""
+        # A client's retry queue dead-letters to a work queue, which should keep its limits. So a
+        # client's queue counts as a source only if what the limits drop would be lost.
+        definition = self._merge(queue, sources)
+        if clients and self._find_targets(queue, definition) <= {queue}:
+            definition = self._merge(queue, sources | clients)
+
+        # A full dead-letter target that refused messages would hold up its sources.
+        return definition if sources else _refuse_when_full(definition, self._queues[queue])
+
+    def _choose_priority(self, queue: Key, own: Body, above: list[float]) -> float:
+        """Return the priority for a queue's policy. `above` has one to outrank each entry."""
+        # Stay between the entries and a foreign policy just above them, without a tie.
+        is_outranked = self._obeys_foreign_policy(queue, above)
+        if is_outranked and not self._obeys_foreign_policy(queue, [each + 1 for each in above]):
+            above = [each - 0.5 for each in above]
+
+        lowest: float = own.get("priority", self._desired.policy_priority)
+        return max([lowest, *above])
 
     def _needs_shield(self, queue: Key, above: list[float]) -> bool:
         """Return whether another release's queue has no policy that outranks the entries."""
@@ -233,6 +233,16 @@ class Entries:
 
         names = self._routes.find_queues(queue.vhost, exchange, key) if exchange else set()
         return {queue._replace(name=name) for name in names}
+
+
+def _group_delay_policies(policies: Mapping[Key, Body], owner: str) -> dict[Key, Body]:
+    """Give a queue's four delay queues one policy, because RabbitMQ is slow to store many."""
+    shared: dict[Key, Body] = {}
+    for queue, policy in policies.items():
+        key = delay_policy(queue, owner)
+        if policy["priority"] >= shared.get(key, policy)["priority"]:
+            shared[key] = {**policy, "name": key.name, "pattern": _delay_pattern(queue)}
+    return shared
 
 
 def _delay_pattern(queue: Key) -> str:

@@ -126,11 +126,6 @@ def delay_policy(queue: Key, owner: str) -> Key:
     return Key("policy", queue.vhost, f"{owner}:{DELAY_POLICY}{delay_target(queue.name)}")
 
 
-def is_delay_policy(key: Key) -> bool:
-    """Return whether one of a release's objects is a policy for delay queues."""
-    return key.kind == "policy" and key.name.partition(":")[2].startswith(DELAY_POLICY)
-
-
 def shield(queue: Key) -> Key:
     """Return the key of a queue's shield. Unlike `queue_policy`, it is no mark of ownership."""
     return Key("policy", queue.vhost, f"{SHIELD}{queue.name}")
@@ -139,6 +134,15 @@ def shield(queue: Key) -> Key:
 def is_shield(key: Key) -> bool:
     """Return whether an object is the shield of a queue."""
     return key.kind == "policy" and key.name.startswith(SHIELD)
+
+
+def only_protects(key: Key) -> bool:
+    """Return whether one of a release's objects is a shield, or a policy for delay queues.
+
+    Such a policy is there only to keep the entries of `policies` away from queues.
+    """
+    is_for_delay_queues = key.name.partition(":")[2].startswith(DELAY_POLICY)
+    return is_shield(key) or (key.kind == "policy" and is_for_delay_queues)
 
 
 def split_queue_policy(policy: Key) -> tuple[Key, str]:

@@ -20,7 +20,7 @@ from admin.common.findings import Finding
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
 from admin.topology.actual import Actual
-from admin.topology.claims import resolve_ownership
+from admin.topology.claims import KeptBinding, resolve_ownership
 from admin.topology.desired import Desired
 from admin.topology.entries import Entries
 from admin.topology.leftovers import find_retained
@@ -102,8 +102,7 @@ class Plan:
     """In order: add first, revoke last."""
     leftovers: list[Key]
     """Queues and virtual hosts that left the values, but may hold messages."""
-    kept_bindings: list[Body]
-    """Bindings that left the values, but still route messages. `value` is as in `unstated`."""
+    kept_bindings: list[KeptBinding]
     differences: list[Difference]
     edits: list[Edit]
     conflicts: dict[Key, Finding]
@@ -146,7 +145,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
 
     disownings = list(_disownings(obsolete, replacements, actual))
     obsolete = [key for key in obsolete if key not in replacements]
-    kept = [key for key in obsolete if key in owned.unstated]
+    kept = [owned.unstated[key] for key in obsolete if key in owned.unstated]
     obsolete = [key for key in obsolete if key not in owned.unstated]
     own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
     additions = [*_additions(targets | own_permissions, actual.objects), *disownings]
@@ -165,7 +164,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     return Plan(
         changes=changes,
         leftovers=sorted(leftovers - owned.needed_by_others),
-        kept_bindings=[{**actual.objects[key], "value": owned.unstated[key]} for key in kept],
+        kept_bindings=kept,
         differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=owned.conflicts,
