@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from hypothesis import given, settings
@@ -11,8 +12,10 @@ from hypothesis import strategies as st
 
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.render import render_files
+from chartproof.chart.templates import probes
 from chartproof.errors import InputError
 from chartproof.testing.coverage import Coverage, measure
+from chartproof.threads import THREADS
 from tests.support.inline import write_chart
 
 
@@ -218,3 +221,12 @@ def test_failing_defaults_are_skipped_if_there_are_other_cases(condition: str) -
 )
 def test_constant_condition_has_no_missed_branch(action: str) -> None:
     assert missing({"templates/a.yaml": f"{{{{ {action} }}}}a: 1\n{{{{ end }}}}"}, {}) == []
+
+
+def test_cases_that_take_no_new_branch_share_one_probed_chart(monkeypatch) -> None:
+    with_failures = Mock(wraps=probes.with_failures)
+    monkeypatch.setattr(probes, "with_failures", with_failures)
+    files = {"templates/a.yaml": "{{ if .Values.a }}a: 1{{ end }}\n"}
+
+    assert missing(files, *({"b": number} for number in range(20))) == ["a.yaml:1: never true"]
+    assert with_failures.call_count <= THREADS

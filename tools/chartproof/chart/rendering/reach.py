@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from threading import Lock
 
 from chartproof.chart.chart import Chart
@@ -48,6 +49,8 @@ class Reach:
         self._marked: Chart | None = None
         self._mark_count = 0
         self._is_random = False
+        # Most cases reveal no branch, so they can share one copy of the chart.
+        self._with_failures = lru_cache(maxsize=1)(self._add_failures)
 
     @property
     def missing(self) -> list[Branch]:
@@ -109,6 +112,11 @@ class Reach:
             self._marked, self._mark_count = with_fake_keys(marked), len(remaining)
         return self._marked
 
+    def _add_failures(self, numbers: tuple[int, ...]) -> Chart:
+        """Return the chart with a call of `fail` in each of these branches."""
+        failing = {number: self.branches[number] for number in numbers}
+        return replace(self._chart, archive=probes.with_failures(self._chart.archive, failing))
+
     def _restrict_templates(self, case: Case) -> None:
         """Make `_next_branch` render only the templates that a partial case selects.
 
@@ -124,7 +132,7 @@ class Reach:
         is allowed to fail. For any other case, `record_marks` has already raised the error.
         """
         remaining = self._remaining()
-        probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, remaining))
+        probed = self._with_failures(tuple(remaining))
         if case.name in self._restricted_cases:
             probed = with_selected_templates(probed, case)
 
