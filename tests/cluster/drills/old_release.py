@@ -51,6 +51,11 @@ policies:
   retention: {pattern: \.dead$, priority: 1, definition: {message-ttl: 86400000}}
   cap: {pattern: .*, priority: 0, definition: {max-length: 99999, overflow: reject-publish}}
 """
+LIMIT = """
+policies:
+  limit: {pattern: ^orders, priority: 5, definition: {max-length: 5}}
+"""
+"""The old chart applies this entry to the dead letters too, and today's chart doesn't."""
 CLIENT = """
 import os, sys, pika
 
@@ -153,6 +158,23 @@ def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user:
     user.run("helm rollback own 1 --wait --timeout 10m")
     assert wait_for_more_failures() == before
     assert f"found {ORDERS}." in run_connected(user, "python client.py count")
+
+
+def test_rollback_after_undoing_a_new_entry_keeps_the_dead_letters(user: Reader) -> None:
+    old = check_out(user.folder / "old")
+    user.target.cluster.load([old_python_image(old)])
+    (user.folder / "limit.yaml").write_text(LIMIT)
+    broken = APP.format(is_fixed=False, keys=["order.*"])
+    deploy(user, broken, old_workers_command(old), "old/chart")
+    deploy(user, broken, "workers", "./chart -f limit.yaml")
+    publish(user, "workers", [*DEAD])
+    wait_for(lambda: count_messages(user, "orders.dead") == len(DEAD))
+
+    deploy(user, broken, "workers", "./chart")
+    user.run("helm rollback own 1 --wait --timeout 10m")
+
+    publish(user, "workers", [0])
+    wait_for(lambda: count_messages(user, "orders.dead") == len(DEAD) + 1)
 
 
 def deploy(user: Reader, app: str, workers: str, chart: str) -> None:
