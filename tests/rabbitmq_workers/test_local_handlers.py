@@ -102,7 +102,7 @@ def test_handler_that_cannot_be_loaded_does_not_stop_publishing():
     own = App()
 
     @own.consumer("broken")
-    def handle(line: Undefined) -> None:  # noqa: F821
+    def handle(line: Undefined) -> None:  # noqa: F821 - the undefined type is the test's input
         pass
 
     with MemoryBroker() as broker:

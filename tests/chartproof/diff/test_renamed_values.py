@@ -73,7 +73,7 @@ def test_value_of_an_aliased_subchart_has_the_name_that_users_set(
     ]
 
 
-def test_alias_in_requirements_yaml_counts_too(tmp_path: Path) -> None:
+def test_changed_value_is_named_by_its_alias_in_requirements_yaml(tmp_path: Path) -> None:
     files = {
         "Chart.yaml": CHART_YAML.replace("v2", "v1"),
         "requirements.yaml": f"dependencies: {ALIASED}",

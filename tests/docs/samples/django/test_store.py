@@ -199,7 +199,7 @@ def test_receiver_of_a_finished_task_gets_its_return_value(function):
     assert values == [42]
 
 
-def test_key_that_django_accepts_arrives_as_text():
+def test_integer_key_in_a_task_argument_arrives_as_text():
     with patch("store.native.Booking") as booking, MemoryBroker(app):
         add.enqueue({7: 3})
     assert booking.objects.create.call_args.kwargs["id"] == {"7": 3}
