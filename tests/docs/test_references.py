@@ -82,7 +82,7 @@ def test_api_page_links_to_no_anchor_that_two_entries_share() -> None:
     "text",
     [
         "See [`Payload`](#payload)",
-        "Like [`publish`](#memorybrokerpublish)",
+        "before [`publish`](#memorybrokerpublish)",
         "**Types:** [`SendOptions`](#sendoptions)",
         "\n- `exchange`: ",
         "\nasync send_async(",

@@ -31,7 +31,7 @@ def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) 
     assert "docs/reference/values.html#" in (tmp_path / "search.json").read_text("utf-8")
     api_page = (tmp_path / "docs/reference/api.html").read_text("utf-8")
     api_text = re.sub("<[^>]*>", "", api_page)
-    assert "retries: int = 10" in api_text
+    assert "retries (int = 10)" in api_text
     assert "Annotated[" not in api_text
     values_page = (tmp_path / "docs/reference/values.html").read_text("utf-8")
     assert 'href="../../site.css"' in values_page

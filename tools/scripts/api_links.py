@@ -16,7 +16,7 @@ PARAMETER = re.compile(r"(\w+):")
 TYPE = re.compile(r"\b[A-Z][a-z]\w+")
 
 OPTION_CLASSES = ("HandlerOptions", "ConsumerOptions")
-"""Users write the members of these classes as keywords, so their headings name no class."""
+"""Users write the members of these classes as keywords, so their anchors name no class."""
 AMBIGUOUS = {"timeout"}
 """Both a handler's option and a parameter of `publish`."""
 
@@ -30,10 +30,14 @@ class Entry(NamedTuple):
     signature: str = ""
 
     @property
+    def short_name(self) -> str:
+        """The name without its class."""
+        return self.name.rpartition(".")[2]
+
+    @property
     def is_attribute(self) -> bool:
-        """True for a member of a class that is neither a method nor an option."""
-        _, _, member = self.name.partition(".")
-        return bool(member) and f"{member}(" not in self.signature
+        """True for a member of a class that isn't a method."""
+        return self.level == "####" and f"{self.short_name}(" not in self.signature
 
 
 def link_names(page: str) -> str:
@@ -83,11 +87,10 @@ def _write_entry(entry: Entry, names: set[str]) -> str:
 
 def _write_attribute(entry: Entry, names: set[str]) -> str:
     """Write an item of a list, as for a parameter, with an anchor in place of a heading."""
-    _, _, member = entry.name.partition(".")
-    item = f'- <a id="{_anchor(entry.name)}"></a>`{member}`'
+    item = f'- <a id="{_anchor(entry.name)}"></a>`{entry.short_name}`'
 
     _, *code, _ = entry.signature.splitlines()
-    if declared := " ".join(code).removeprefix(member).strip(":= "):
+    if declared := " ".join(code).removeprefix(entry.short_name).strip(":= "):
         types = _find_types(entry, names)
         item += f" ({_link(declared, types[0])})" if types else f" (`{declared}`)"
 

@@ -31,12 +31,17 @@ CONFIG: Any = {
     "summary": False,
 }
 
+PUBLISHING = "[Publish messages](../guides/workers/publishing.md)"
 GUIDES = {
     "app.App": "[Write your first worker](../getting-started/first-worker.md#2-write-the-service)",
     "app.App.task": "[Tasks](../guides/workers/tasks.md)",
     "app.App.consumer": "[Handlers](../guides/workers/handlers.md)",
     "app.App.periodic": "[Run on a schedule](../guides/workers/periodic.md)",
     "handlers.Lifespan": "[Start and stop](../guides/workers/handlers.md#start-and-stop)",
+    "publishing.Publisher.publish": PUBLISHING,
+    "publishing.Publisher.publish_many": PUBLISHING,
+    "message.Publishing": "[Run a batch](../guides/workers/batches.md)",
+    "testing.broker.MemoryBroker": "[Test handlers](../guides/workers/testing.md)",
     "testing.broker.MemoryBroker.produce": "[Run a batch](../guides/workers/batches.md#test-it)",
 }
 """The objects whose docstring has nearly the same example as a guide, and a link to that guide."""
