@@ -1,20 +1,21 @@
 """`make drills`: `wait-empty` never ends before the last message has been handled."""
 
 import json
+import os
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, contextmanager
 from functools import partial
+from pathlib import Path
 
 import pika
 import pytest
 
 from tests.admin.services import Service, add_deployer, consuming
-from tests.support import broker_cluster
+from tests.support import broker_cluster, system_calls
 from tests.support.broker import Broker, OldBroker
 from tests.support.deployment import OPERATOR, Deployment
 from tests.support.frozen import frozen
-from tests.support.network_namespaces import inside
 from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.timeout(900)]
@@ -145,22 +146,34 @@ def test_wait_outlasts_a_broker_that_hangs_is_killed_and_restarts(deployment):
         assert (code, "can't count the messages" in output) == (0, True), output
 
 
+@contextmanager
+def joined(namespace):
+    """Move this thread into a network namespace. The reconciler works only in the main thread."""
+    with Path("/proc/self/ns/net").open() as original:
+        system_calls.join(namespace)
+        try:
+            yield
+        finally:
+            os.setns(original)
+
+
 @pytest.mark.needs("namespaces")
 def test_broker_that_is_cut_off_from_the_others_does_not_end_the_wait(chart):
     with broker_cluster.running() as cluster, ExitStack() as stack:
         asked, *others = cluster.members
-        in_network = partial(inside, cluster.network)
         add_deployer(asked, "guest:guest", "/")
         shop = Service(chart, asked, "/", "shop")
         stack.callback(shop.pod.close)
         url = f"http://{asked.address}:{asked.management_port}"
         shop.secrets["rabbitmq-management"]["management_url"] = url
-        in_network(lambda: shop.upgrade(consuming("orders")))
+        with joined(cluster.network):
+            shop.upgrade(consuming("orders"))
         cluster.settle()
         assert cluster.leader("orders") is asked
 
         def wait(seconds):
-            code, output = in_network(lambda: shop.pod.run("wait-empty", f"--timeout={seconds}"))
+            with joined(cluster.network):
+                code, output = shop.pod.run("wait-empty", f"--timeout={seconds}")
             print(output)
             return code
 
