@@ -1,11 +1,9 @@
 """Loading a chart, and the errors for invalid files, which name the line."""
 
 import shutil
-from importlib.metadata import version
 from pathlib import Path
 
 import pytest
-from packaging.version import Version
 
 from chartproof import Chart
 from chartproof.chart.rendering.render import render
@@ -124,10 +122,8 @@ def test_excessive_nesting_is_refused_with_the_file_name(
     tmp_path: Path, file: str, depth: int
 ) -> None:
     nested = '{"a":' * depth + "1" + "}" * depth
-    # PyYAML before 6.0.4 reads any depth, so it can't tell us which file Helm has refused.
-    is_unknown = file == "values.yaml" and Version(version("pyyaml")) < Version("6.0.4")
 
-    with pytest.raises(InputError, match=rf"{'odd' if is_unknown else file}.* nest"):
+    with pytest.raises(InputError, match=rf"{file}.* nest"):
         assert write_chart(tmp_path / "odd", {file: nested}).values
 
 
