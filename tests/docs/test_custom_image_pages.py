@@ -12,6 +12,7 @@ from tests.chart.support.pods import violations
 from tests.chart.support.workers import pod
 from tests.support.commands import inline_code
 from tests.support.guide import read_files, read_page, section
+from tests.support.reconciler_pod import desired
 
 FILES = (
     read_files("getting-started/own-images.md")
@@ -113,3 +114,12 @@ def test_scheduled_image_gets_the_workers_url_and_meets_the_restricted_standard(
     assert found["MQ_URL"] == producer["MQ_URL"]
     assert found["MQ_QUEUE"] == producer["MQ_QUEUE"]
     assert not list(violations(spec))
+
+
+def test_priorities_recipe_declares_a_classic_queue_with_the_programs_argument(
+    chart: Chart,
+) -> None:
+    release = render_recipes(chart, yaml.safe_load(FILES["priorities.yaml"]))
+
+    (queue,) = (each for each in desired(release)["queues"] if each["name"] == "hello")
+    assert queue["arguments"] == {"x-queue-type": "classic", "x-max-priority": 100}
