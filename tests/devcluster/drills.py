@@ -30,11 +30,11 @@ from devcluster.host.programs import KIND
 from devcluster.load import resolve_name
 from devcluster.progress import Progress
 from rabbitmq_workers.cli.dev.broker import IMAGE as BROKER_IMAGE
-from tests.support import system_calls
 from tests.support.commands import shell_lines
 from tests.support.default_images import default_image
 from tests.support.dev_terminal import declare_like_old_services, dev
 from tests.support.guide import read_files, section
+from tests.support.network_namespaces import own_network
 from tests.support.processes import descendants, is_running
 from tests.support.servers import registry
 from tests.support.shell import Shell
@@ -145,18 +145,6 @@ def check_workers_dev(folder: Path) -> None:
 def firewall_rules(root: Path) -> str:
     """Return the rules of the current network namespace."""
     return run(["chroot", root, "iptables-nft", "--list-rules"]).stdout
-
-
-@contextmanager
-def own_network() -> Iterator[None]:
-    """Move this thread, and so the processes that it starts, into an empty network namespace."""
-    with Path("/proc/self/ns/net").open() as original:
-        os.unshare(os.CLONE_NEWNET)
-        try:
-            run(["ip", "link", "set", "lo", "up"])
-            yield
-        finally:
-            system_calls.join(Path(f"/proc/self/fd/{original.fileno()}"))
 
 
 @contextmanager

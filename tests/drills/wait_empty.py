@@ -1,21 +1,20 @@
 """`make drills`: `wait-empty` never ends before the last message has been handled."""
 
 import json
-import os
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import ExitStack, closing
 from functools import partial
-from pathlib import Path
 
 import pika
 import pytest
 
 from tests.admin.services import Service, add_deployer, consuming
-from tests.support import broker_cluster, system_calls
+from tests.support import broker_cluster
 from tests.support.broker import Broker, OldBroker
 from tests.support.deployment import OPERATOR, Deployment
 from tests.support.frozen import frozen
+from tests.support.network_namespaces import joined
 from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.timeout(900)]
@@ -146,17 +145,6 @@ def test_wait_outlasts_a_broker_that_hangs_is_killed_and_restarts(deployment):
         assert (code, "can't count the messages" in output) == (0, True), output
 
 
-@contextmanager
-def joined(namespace):
-    """Move this thread into a network namespace. The reconciler works only in the main thread."""
-    with Path("/proc/self/ns/net").open() as original:
-        system_calls.join(namespace)
-        try:
-            yield
-        finally:
-            os.setns(original)
-
-
 @pytest.mark.needs("namespaces")
 def test_broker_that_is_cut_off_from_the_others_does_not_end_the_wait(chart):
     with broker_cluster.running() as cluster, ExitStack() as stack:
@@ -166,6 +154,7 @@ def test_broker_that_is_cut_off_from_the_others_does_not_end_the_wait(chart):
         stack.callback(shop.pod.close)
         url = f"http://{asked.address}:{asked.management_port}"
         shop.secrets["rabbitmq-management"]["management_url"] = url
+        # The reconciler works only in the main thread, so `inside` doesn't suit it.
         with joined(cluster.network):
             shop.upgrade(consuming("orders"))
         cluster.settle()

@@ -99,6 +99,33 @@ def inside[Connected](namespace: Path, connect: Callable[[], Connected]) -> Conn
         return thread.submit(connect).result()
 
 
+@contextmanager
+def joined(namespace: Path) -> Iterator[None]:
+    """Move this thread into a network namespace during the block."""
+    with _returning():
+        system_calls.join(namespace)
+        yield
+
+
+@contextmanager
+def own_network() -> Iterator[None]:
+    """Move this thread, and so the processes that it starts, into an empty network namespace."""
+    with _returning():
+        os.unshare(os.CLONE_NEWNET)
+        _ip("link", "set", "lo", "up")
+        yield
+
+
+@contextmanager
+def _returning() -> Iterator[None]:
+    """Move this thread back into its present network namespace after the block."""
+    with Path("/proc/thread-self/ns/net").open() as original:
+        try:
+            yield
+        finally:
+            os.setns(original)
+
+
 def _ip(*words: str) -> None:
     done = subprocess.run(["ip", *words], capture_output=True, text=True, check=False)
     assert done.returncode == 0, f"ip {' '.join(words)}: {done.stderr}"
