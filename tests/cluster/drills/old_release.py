@@ -56,6 +56,14 @@ policies:
   limit: {pattern: ^orders, priority: 5, definition: {max-length: 5}}
 """
 """The old chart applies this entry to the dead letters too, and today's chart doesn't."""
+TTL_POLICY = """
+policies:
+  stale:
+    pattern: ^orders
+    priority: 5
+    definition: {message-ttl: 60000, dead-letter-exchange: orders.dead}
+"""
+"""The old chart accepts this entry, and lets it expire dead letters and delayed messages."""
 CLIENT = """
 import os, sys, pika
 
@@ -175,6 +183,28 @@ def test_rollback_after_undoing_a_new_entry_keeps_the_dead_letters(user: Reader)
 
     publish(user, "workers", [0])
     wait_for(lambda: count_messages(user, "orders.dead") == len(DEAD) + 1)
+
+
+def test_rollback_with_a_ttl_policy_loses_nothing_after_a_redrive(user: Reader) -> None:
+    old = check_out(user.folder / "old")
+    user.target.cluster.load([old_python_image(old)])
+    (user.folder / "ttl.yaml").write_text(TTL_POLICY)
+    broken, fixed = (APP.format(is_fixed=each, keys=["order.*"]) for each in (False, True))
+    deploy(user, fixed, old_workers_command(old), "old/chart -f ttl.yaml")
+    deploy(user, broken, "workers", "./chart -f ttl.yaml")
+    publish(user, "workers", [*DEAD, *DELAYED])
+    wait_for(lambda: count_messages(user, "orders.d") == 20)
+
+    deploy(user, fixed, "workers", "./chart -f ttl.yaml")
+    run_connected(user, "workers dead redrive orders")
+    user.run(f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin wait-empty")
+    assert booked(user) == sorted((dict.fromkeys(DEAD, 1) | dict.fromkeys(DELAYED, 2)).items())
+
+    user.run("helm rollback own 1 --wait --timeout 10m")
+
+    wait_for(lambda: "orders.dead\tchart:stale" in rabbitmqctl(user, "list_queues name policy"))
+    publish(user, "workers", [*ROLLED_BACK])
+    wait_for(lambda: booked(user) == [(order, 1) for order in ROLLED_BACK])
 
 
 def deploy(user: Reader, app: str, workers: str, chart: str) -> None:
