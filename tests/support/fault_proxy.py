@@ -46,7 +46,7 @@ class FaultProxy:
         self._lost: set[socket.socket] = set()
         self._unplugged: set[socket.socket] = set()
         self.hung_up = Event()
-        """Set when a peer closes a connection that `silence` has affected."""
+        """Set when a worker closes a connection that `silence` has affected."""
         self._server: socket.socket | None = None
         self.port = 0
         self.up()
@@ -149,14 +149,17 @@ class FaultProxy:
                 sink.sendall(data)
             else:
                 direction.open.wait()
-                if source in self._lost:
-                    self.hung_up.set()
-                else:
+                if source not in self._lost:
                     sink.shutdown(socket.SHUT_WR)
+                elif direction is self.to_broker:
+                    self.hung_up.set()
                 return
         except OSError:
             pass
         if source not in self._unplugged:
+            # The other direction would take this reset for a worker that hangs up.
+            with self._lock:
+                self._lost -= {source, sink}
             for end in (source, sink):
                 _reset(end)
 

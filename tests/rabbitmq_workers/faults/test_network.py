@@ -48,7 +48,8 @@ def test_the_network_is_a_black_hole(flow: Flow, proxy: FaultProxy, way: str) ->
 
 
 def test_a_connection_hangs_but_new_ones_work(flow: Flow, proxy: FaultProxy) -> None:
-    producer, _ = flow.start(confirm_timeout=1)
+    # With a short heartbeat, the broker would reset the connection before the producer closes it.
+    producer, _ = flow.start(confirm_timeout=1, heartbeat=60)
     proxy.silence()
     flow.wait_for_recovery(within=1 + BACK_WITHIN)
     producer.wait_for("disconnected", reason="confirm_timeout")
