@@ -19,6 +19,7 @@ from admin.reconciler import changes
 from admin.reconciler.deletions import DeletionLog
 from admin.reconciler.growth import Growth
 from admin.reconciler.health import find_removed_members
+from admin.reconciler.passwords import WrittenPasswords
 from admin.reconciler.pause import paused_finding
 from admin.reconciler.unmanaged import unmanaged_findings
 from admin.topology import imports, marks
@@ -47,6 +48,7 @@ class Reconciler:
         self.obsolete_since: dict[Key, float] = {}
         """When each renamed user was first due for deletion, in monotonic seconds."""
         self.deletions = DeletionLog()
+        self.passwords = WrittenPasswords()
         self.queues: list[Body] = []
         """On an external broker, the release's queues with their counts, from the last pass."""
         self.stuck: list[Body] = []
@@ -186,6 +188,7 @@ class Pass:
         """
         while True:
             actual = read_actual(self._api, self._release)
+            actual = self._reconciler.passwords.vouch(self._desired.objects, actual)
             plan = make_plan(self._desired, actual)
             if actual.paused_since:
                 return plan, actual
@@ -234,6 +237,7 @@ class Pass:
 
         show(changes.describe(change))
         self._reconciler.applied += 1
+        self._reconciler.passwords.record(change)
         self.declared_queues |= _declares_queues(change)
         return None
 

@@ -56,6 +56,8 @@ DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
 """Omits queues and virtual hosts, which hold messages, and exchanges, which others may use."""
 HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
 SALT_BYTES = 4
+HAS_WRITTEN_PASSWORD = "has_written_password"  # noqa: S105 - a field's name
+"""The field by which the reconciler vouches for a user whose hash is not in HASHES."""
 
 
 @dataclass(frozen=True)
@@ -189,7 +191,7 @@ def _has_password(user: Body, password: str) -> bool:
     """Check a salted hash: https://www.rabbitmq.com/docs/passwords#computing-password-hash."""
     algorithm = HASHES.get(user.get("hashing_algorithm", ""))
     if algorithm is None:
-        return False
+        return bool(user.get(HAS_WRITTEN_PASSWORD))
 
     stored = b64decode(user.get("password_hash") or "")
     salt, digest = stored[:SALT_BYTES], stored[SALT_BYTES:]
