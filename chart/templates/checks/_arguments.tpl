@@ -22,8 +22,19 @@ Usage: root
 {{- end }}
 {{- end -}}
 
+{{/*
+Prints how many priorities a quorum queue has, or nothing if the broker's version is unknown.
+Usage: root
+*/}}
+{{- define "rabbitmq-workers.queue.quorumPriorities" -}}
+  {{- if and .Values.broker.enabled .facts.version -}}
+    {{ .facts.isBefore43 | ternary 2 32 }}
+  {{- end -}}
+{{- end -}}
+
 {{/* Reports an argument for which RabbitMQ would refuse to create the queue. */}}
 {{- define "rabbitmq-workers.checks.arguments" -}}
+  {{- $priorities := include "rabbitmq-workers.queue.quorumPriorities" . | int }}
   {{- range $row := include "rabbitmq-workers.queue.typedArguments" . | fromYamlArray }}
     {{- range $name, $queue := $.facts.queues }}
       {{- range $key, $value := $queue.arguments }}
@@ -34,11 +45,20 @@ Usage: root
           {{- $type := first $row.types }}
           - {{ $path }} is set, but RabbitMQ accepts it only for {{ join " and " $row.types }} queues, and
             {{ $name }} is a {{ $queue.type }} queue.
-          {{- if and $isPriority (gt (int $value) 31) }}
+          {{- if and $isPriority (eq $priorities 2) }}
+            Set queues.{{ $name }}.type to classic, because a quorum queue has only two priorities before
+            RabbitMQ 4.3: normal, and 5 or more. If those are enough, remove the argument instead. See
+            docs/guides/chart/clients.md#priorities
+          {{- else if and $isPriority (gt (int $value) 31) }}
             Set queues.{{ $name }}.type to classic, because a quorum queue treats all priorities from 31
             up as equal. See docs/guides/chart/clients.md#priorities
           {{- else }}
-            Remove it{{ if $isPriority }}, since a quorum queue has 32 priorities without it{{ end }}.
+            {{- if and $isPriority (not $priorities) }}
+              Without it, a quorum queue has 32 priorities from RabbitMQ 4.3, two on 4.0 to 4.2, and none
+              on 3.13. Remove it if that is enough.
+            {{- else }}
+              Remove it{{ if $isPriority }}, since a quorum queue has 32 priorities without it{{ end }}.
+            {{- end }}
             {{- if hasPrefix "queueDefaults." $path }}
               To keep it for other queues, set queues.{{ $name }}.arguments.{{ $key }} to null.
             {{- end }}

@@ -155,3 +155,22 @@ def test_classic_queue_is_advised_first_only_for_more_than_32_priorities(
     (error,) = refusals(render, {"queueDefaults": {"arguments": {"x-max-priority": highest}}})
 
     assert f"test is a quorum queue. {advice}" in error
+
+
+@pytest.mark.parametrize(
+    ("values", "advice"),
+    [
+        ({}, "Remove it, since a quorum queue has 32 priorities without it."),
+        (on_version("4.2.5"), "to classic, because a quorum queue has only two priorities"),
+        (on_version("custom"), "32 priorities from RabbitMQ 4.3, two on 4.0 to 4.2, and none"),
+        (SHARED, "32 priorities from RabbitMQ 4.3, two on 4.0 to 4.2, and none"),
+    ],
+    ids=["default", "4.2", "unknown", "shared"],
+)
+def test_advice_on_priorities_fits_the_version(
+    render: Render, values: dict[str, Any], advice: str
+) -> None:
+    queues = {"queues": {"jobs": {"arguments": {"x-max-priority": 10}}}}
+    (error,) = refusals(render, values | queues)
+
+    assert advice in error

@@ -436,6 +436,16 @@ def test_classic_queue_is_told_to_use_quorum_unless_it_needs_more_priorities(
     assert len(warnings(render_with(*SAFE, classic))) == count
 
 
+def test_classic_queue_with_priorities_is_told_to_use_quorum_only_for_4_3(
+    render_with: Render,
+) -> None:
+    classic = "queues.test.type=classic,queues.test.arguments.x-max-priority=10"
+    assert warnings(render_with(*SAFE, classic, "broker.image.tag=4.2.5")) == []
+
+    on_unknown_version = " ".join(warnings(render_with(*SAFE, classic, "broker.image.tag=custom")))
+    assert "Use quorum if the broker has RabbitMQ 4.3 or newer" in on_unknown_version
+
+
 PER_QUEUE = "consumer.enabled=false,workers.on-orders.role=consumer"
 
 
