@@ -1,5 +1,5 @@
 # The base may be any image with Python 3.15 as `python3`, its venv module, and pip.
-ARG PYTHON_IMAGE=docker.io/library/python:3.15.1-slim
+ARG PYTHON_IMAGE=docker.io/library/python:3.15.3-slim
 
 FROM ${PYTHON_IMAGE} AS build
 # Set these to use a package mirror.

@@ -4,7 +4,7 @@ description: RabbitMQ, producers and consumers in one release, with at-least-onc
 type: application
 version: 0.7.0
 # The RabbitMQ release; the broker's image tag follows it.
-appVersion: "4.3.8"
+appVersion: "4.3.9"
 # The -0 allows vendor suffixes, as in 1.33.4-gke.1.
 kubeVersion: ">=1.29.0-0"
 # Original artwork: a queue between two arrows.
@@ -21,6 +21,7 @@ annotations:
   artifacthub.io/license: Apache-2.0
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
+    - {kind: security, description: "The default RabbitMQ is 4.3.9, so the upgrade restarts the brokers"}
     - {kind: changed, description: "Pods run Python 3.15"}
     - {kind: removed, description: "A batch is a CronJob whose runs you start, and kind: Job is refused"}
     - {kind: added, description: "wait-empty tells when a batch has been handled"}
@@ -29,9 +30,9 @@ annotations:
     - {kind: fixed, description: "A full queue without dead letters refuses new messages instead of dropping old ones"}
   artifacthub.io/images: |
     - name: rabbitmq
-      image: docker.io/library/rabbitmq:4.3.8-management
+      image: docker.io/library/rabbitmq:4.3.9-management
     - name: python
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15.3-slim
   artifacthub.io/links: |
     - name: RabbitMQ
       url: https://www.rabbitmq.com

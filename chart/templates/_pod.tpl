@@ -239,4 +239,4 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}
-{{- define "rabbitmq-workers.pythonTag" }}3.15.1-slim{{ end -}}
+{{- define "rabbitmq-workers.pythonTag" }}3.15.3-slim{{ end -}}

@@ -144,6 +144,27 @@ def test_200_queues_with_the_guides_permission_need_no_names(render: Render) -> 
     assert min(map(spare_bytes, release.manifests)) > 0
 
 
+def test_new_queue_or_exchange_changes_no_permission_with_the_pattern_for_long_jobs(
+    render: Render,
+) -> None:
+    """From RabbitMQ 4.3.9, a change would close the connections, and repeat the running jobs."""
+
+    def with_queues(own: dict[str, Any], *queues: str) -> dict[str, str]:
+        values = {
+            "users": {"reports-app": {}},
+            "consumer": {"user": "reports-app", "queues": list(queues)},
+            "exchanges": {f"events.{queue}": {"type": "topic"} for queue in queues},
+            "queues": {"reports.failures": {"bindings": {"reports.dead": [""]}}},
+        }
+        return permissions(render(merge(values, own)), "reports-app")
+
+    guide = yaml.safe_load(read_files("guides/workers/long-jobs.md")["permissions.yaml"])
+    before = ("reports", "reports.failures")
+
+    assert with_queues(guide, *before) == with_queues(guide, *before, "reports.monthly")
+    assert with_queues({}, *before) != with_queues({}, *before, "reports.monthly")
+
+
 @pytest.mark.parametrize("listed", ["", "^orders$", r"\.dead$", "^orders", "^(?=audit)"])
 def test_listed_permission_that_matches_only_some_names_keeps_the_others(
     render: Render, listed: str

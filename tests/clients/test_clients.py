@@ -1,17 +1,23 @@
 """Go, Celery and pika behave as docs/guides/chart/clients.md says. drills.py has the others."""
 
 import re
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 import yaml
 
+from chartproof import Chart
 from devcluster import CHART
+from devcluster.host.broker import NEWEST_ON_CONDA_FORGE, install_from_conda_forge
 from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import python
 from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
-from tests.clients.workers import TLS_MOUNT, Workers
+from tests.clients.workers import TIMEOUT_SECONDS, TLS_MOUNT, Workers
 from tests.support.commands import inline_code
+from tests.support.deployment import Deployment
 from tests.support.doctor import doctor
+from tests.support.environments import python_with
 from tests.support.go_programs import go_client
 from tests.support.guide import read_files, read_page
 from tests.support.waiting import wait_until
@@ -108,6 +114,26 @@ def test_pattern_of_rabbitmqs_tutorials_works_with_the_guides_values(
 def test_celery_with_three_bare_queues_runs_each_task_once(workers: Workers) -> None:
     for recipe in (BASE, BASE + FANOUT):
         assert_each_task_runs_once(workers, python("celery_client"), LAYOUTS["bare queues"], recipe)
+
+
+@pytest.mark.extended
+@pytest.mark.needs("packages")
+def test_celery_that_asks_for_global_qos_works_on_rabbitmq_4_2(
+    chart: Chart, tmp_path: Path
+) -> None:
+    # With kombu 5.7, the same Celery no longer asks for it.
+    old_celery = python_with("celery==5.6.3", "kombu~=5.6.0", pins=None)
+    program = [str(old_celery), "-u", "-m", "celery_client"]
+    deployment = Deployment(chart, install_from_conda_forge(NEWEST_ON_CONDA_FORGE))
+    with closing(deployment.broker), closing(Workers(deployment, tmp_path)) as workers:
+        (tmp_path / "celeryconfig.py").write_text(BASE)
+        workers.install("celery.yaml")
+        workers.produce(program, "1", "2", "3")
+        workers.consume(program)
+
+        wait_until(lambda: re.search("handled|global qos", workers.output), TIMEOUT_SECONDS)
+        assert "does not support global qos" not in workers.output
+        workers.wait_for_output("handled 1", "handled 2", "handled 3")
 
 
 @pytest.mark.needs("go")

@@ -11,3 +11,8 @@ def default_image(name: str) -> str:
     images = yaml.safe_load(annotations["artifacthub.io/images"])
     (reference,) = (image["image"] for image in images if image["name"] == name)
     return str(reference)
+
+
+def default_tag(name: str) -> str:
+    """Return only the tag of that image."""
+    return default_image(name).rpartition(":")[2]

@@ -13,7 +13,7 @@ from admin.reconciler.status import Status
 from admin.topology.objects import delay_queue_names
 from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
-from devcluster.host.broker import install_newest
+from devcluster.host.broker import Installation, install_newest
 from tests.chart.support.running import ChartBroker
 from tests.support.reconciler_pod import PAUSE, Secrets
 from tests.support.worker_process import ask
@@ -41,16 +41,17 @@ def expected_pause() -> Values:
 class Deployment:
     """An installed release with its own broker and reconciler. It starts with default values."""
 
-    def __init__(self, chart: Chart) -> None:
+    def __init__(self, chart: Chart, installation: Installation | None = None) -> None:
         self._chart = chart
+        self._installation = installation or install_newest()
         self._default_release = self.render({})
-        self.broker = ChartBroker(self._default_release)
+        self.broker = ChartBroker(self._default_release, installation=self._installation)
         self.pod = self.broker.pod
         self.add_operator()
 
     def render(self, values: Values) -> Release:
         """Render the chart with fixed passwords and the broker's version, unless given others."""
-        broker = {"image": {"tag": install_newest().version}} | values.get("broker", {})
+        broker = {"image": {"tag": self._installation.version}} | values.get("broker", {})
         auth = broker.get("auth", {})
         auth = auth if "existingSecret" in auth else AUTH | auth
         return render(self._chart, values | {"broker": broker | {"auth": auth}})

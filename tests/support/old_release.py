@@ -4,11 +4,12 @@ import os
 import sys
 from pathlib import Path
 
+from chartproof import Chart
 from chartproof.shell import run
 from devcluster import REPOSITORY
 from devcluster.engine import Image
 from devcluster.engines import images
-from devcluster.engines.node.images import offline_python_image
+from devcluster.engines.node.images import broker_image, offline_python_image
 from devcluster.host.debian import install_missing
 from devcluster.host.programs import Program
 
@@ -22,6 +23,12 @@ def old_python_image(old: Path, *requirements: str) -> Image:
     """Return a stand-in for the default Python image of the release in the folder `old`."""
     reference = f"docker.io/library/python:{OLD_PYTHON.version}-slim"
     return offline_python_image(reference, requirements, OLD_PYTHON, old / "chart")
+
+
+def old_default_images(old: Path) -> list[Image]:
+    """Return stand-ins for both default images of the release in the folder `old`."""
+    version = Chart.load(old / "chart").metadata["appVersion"]
+    return [broker_image(f"docker.io/library/rabbitmq:{version}-management"), old_python_image(old)]
 
 
 def old_worker_image(old: Path) -> Image:

@@ -42,6 +42,11 @@ data:
     deprecated_features.permit.transient_nonexcl_queues = true
     # For the anonymous queues of Spring Boot 3.
     deprecated_features.permit.queue_master_locator = true
+    {{- /* 4.3 denies this by default, and a new line would restart its brokers. */}}
+    {{- if .facts.isBefore43 }}
+    # Treat a channel's prefetch as each consumer's. Otherwise Celery before 5.7 can't consume a quorum queue.
+    deprecated_features.permit.global_qos = false
+    {{- end }}
     {{- with .Values.broker.managementPath }}
     management.path_prefix = {{ . }}
     {{- end }}

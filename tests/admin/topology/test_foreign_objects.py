@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from admin.brokers.cluster import Version
 from admin.common.findings import LEFTOVER, WAITING
 from tests.support.deployment import OPERATOR, Deployment
 
@@ -51,9 +52,19 @@ def test_pattern_that_python_cannot_read_or_finish_stops_no_pass(
 
 
 @pytest.mark.slow
-def test_argument_that_breaks_the_export_delays_no_revocation_and_can_be_found(
-    deployment: Deployment,
-) -> None:
+def test_argument_name_that_is_not_utf_8_delays_no_revocation(deployment: Deployment) -> None:
+    version = Version.parse(deployment.get("overview")["rabbitmq_version"])
+    if (version.series, version.patch) < ((4, 3), 8):
+        assert_broken_export_delays_no_revocation_and_names_its_cause(deployment)
+        return
+
+    deployment.upgrade(BEFORE)
+    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+        connection.channel().queue_declare("odd", durable=True, arguments=NOT_UTF_8)
+    assert_upgrade_revokes_the_user(deployment)
+
+
+def assert_broken_export_delays_no_revocation_and_names_its_cause(deployment: Deployment) -> None:
     deployment.upgrade(BEFORE)
     deployment.edit_policy("test", {"max-length": 100})
     values = {"broker": {"auth": {"workerPassword": "new"}}}

@@ -106,6 +106,23 @@ def test_log_of_logins_is_quiet_only_on_a_version_that_surely_has_the_setting(
     assert configuration(render({"broker": {"image": {"tag": tag}}})).get("log.user.level") == level
 
 
+@pytest.mark.parametrize(
+    ("tag", "permit"),
+    [("4.1.3", "false"), ("4.2-management", "false"), ("4.3.0", None), ("", None), ("own", None)],
+)
+def test_global_qos_is_denied_only_on_a_version_that_surely_permits_it(
+    render: Render, tag: str, permit: str | None
+) -> None:
+    conf = configuration(render({"broker": {"image": {"tag": tag}}}))
+    assert conf.get("deprecated_features.permit.global_qos") == permit
+
+
+def test_global_qos_can_be_permitted_again_as_the_changelog_says(render: Render) -> None:
+    setting = "deprecated_features.permit.global_qos = true"
+    release = render({"broker": {"image": {"tag": "4.2.5"}, "extraConfig": setting}})
+    assert setting in release.get("ConfigMap", "broker").body["data"]["90-user.conf"]
+
+
 def test_node_name_uses_the_headless_service(release: Release) -> None:
     spec = release.get("StatefulSet", "broker").body["spec"]
     headless = release.get("Service", spec["serviceName"])

@@ -14,6 +14,7 @@ from admin.common.findings import Finding
 from admin.reconciler.status import Status
 from chartproof import Release
 from devcluster.engines.processes import BROKER_HOME, SECRETS
+from devcluster.host.broker import Installation
 from tests.support.broker import WITH_CACHED_CODE_PATH, Broker
 from tests.support.reconciler_pod import ReconcilerPod, Secrets, desired, mounted
 
@@ -42,9 +43,14 @@ class ChartBroker(Broker):
 
     certified_host = "127.0.0.1"  # Celery replaces localhost with this.
 
-    def __init__(self, release: Release, existing_secrets: Secrets | None = None) -> None:
+    def __init__(
+        self,
+        release: Release,
+        existing_secrets: Secrets | None = None,
+        installation: Installation | None = None,
+    ) -> None:
         self._release, self._existing_secrets = release, existing_secrets
-        super().__init__()
+        super().__init__(installation)
         self.pod = ReconcilerPod(self.management_port)
         drift = Status("", self.upgrade(release, existing_secrets)).drift
         if drift:

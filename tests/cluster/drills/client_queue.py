@@ -14,7 +14,7 @@ from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
 from tests.support.old_release import (
     check_out,
-    old_python_image,
+    old_default_images,
     old_worker_image,
     old_workers_command,
 )
@@ -83,7 +83,7 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     cluster = user.target.cluster
     old = check_out(user.folder / "old")
     old_image = old_worker_image(old)
-    cluster.load([old_python_image(old), old_image])
+    cluster.load([*old_default_images(old), old_image])
     (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))
     user.run(f"(cd app && {old_workers_command(old)} values shop:app) > app.yaml")
 

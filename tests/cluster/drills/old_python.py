@@ -10,6 +10,7 @@ from tests.cluster.support.own_images import FULLNAME
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for
+from tests.support.default_images import default_tag
 from tests.support.old_release import (
     OLD_PYTHON,
     check_out,
@@ -105,6 +106,8 @@ def test_pin_without_a_wheel_is_named_and_loses_nothing(user, old):
 
 def install_with_backlog(user, old, options):
     values = f"(cd app && {old_workers_command(old)} values shop:app)"
+    # With today's RabbitMQ, the upgrade has no reason to restart the broker.
+    options += f" --set broker.image.tag={default_tag('rabbitmq')}"
     user.run(
         f"{values} | helm install own {old}/chart -f - --wait --timeout 10m {BACKLOG} {options}"
     )

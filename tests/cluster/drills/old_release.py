@@ -18,7 +18,7 @@ from tests.cluster.support.own_images import FULLNAME, administrator_login, port
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.old_release import check_out, old_python_image, old_workers_command
+from tests.support.old_release import check_out, old_default_images, old_workers_command
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
 
@@ -102,7 +102,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 
 def test_upgrade_and_rollback_keep_messages_bindings_and_passwords(user: Reader) -> None:
     old = check_out(user.folder / "old")
-    user.target.cluster.load([old_python_image(old)])
+    user.target.cluster.load(old_default_images(old))
     old_workers = old_workers_command(old)
     broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
     (user.folder / "audit.yaml").write_text(AUDIT)
@@ -150,7 +150,7 @@ def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user:
         return dict(re.findall(r"(?m)^(\S+)\t(.*)$", rows))
 
     old = check_out(user.folder / "old")
-    user.target.cluster.load([old_python_image(old)])
+    user.target.cluster.load(old_default_images(old))
     (user.folder / "entries.yaml").write_text(ENTRIES)
     (user.folder / "client.py").write_text(CLIENT)
     app = APP.format(is_fixed=False, keys=["order.*"])
@@ -170,7 +170,7 @@ def test_release_with_policies_upgrades_and_rolls_back_while_messages_fail(user:
 
 def test_rollback_after_undoing_a_new_entry_keeps_the_dead_letters(user: Reader) -> None:
     old = check_out(user.folder / "old")
-    user.target.cluster.load([old_python_image(old)])
+    user.target.cluster.load(old_default_images(old))
     (user.folder / "limit.yaml").write_text(LIMIT)
     broken = APP.format(is_fixed=False, keys=["order.*"])
     deploy(user, broken, old_workers_command(old), "old/chart")
@@ -187,7 +187,7 @@ def test_rollback_after_undoing_a_new_entry_keeps_the_dead_letters(user: Reader)
 
 def test_rollback_with_a_ttl_policy_loses_nothing_after_a_redrive(user: Reader) -> None:
     old = check_out(user.folder / "old")
-    user.target.cluster.load([old_python_image(old)])
+    user.target.cluster.load(old_default_images(old))
     (user.folder / "ttl.yaml").write_text(TTL_POLICY)
     broken, fixed = (APP.format(is_fixed=each, keys=["order.*"]) for each in (False, True))
     deploy(user, fixed, old_workers_command(old), "old/chart -f ttl.yaml")
@@ -261,7 +261,7 @@ def booked(user: Reader) -> list[tuple[int, int]]:
 
 
 def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user: Reader) -> None:
-    user.target.cluster.load([old_python_image(check_out(user.folder / "old"))])
+    user.target.cluster.load(old_default_images(check_out(user.folder / "old")))
     client = ReleaseClient(user.target)
     source = "def rows():\n    yield ['row'] * 100\n"
     values = {

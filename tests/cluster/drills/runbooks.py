@@ -40,6 +40,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
+from tests.support.default_images import default_tag
 from tests.support.guide import Command, headings_by_anchor, read_page, section, steps
 from tests.support.tools import KUBECTL
 
@@ -348,7 +349,7 @@ def test_upgrade_from_a_version_that_never_ran_passes_with_the_guard_off_as_advi
     values = (f"--values={worker_image_values(on_call.cluster)}", "--no-hooks")
     on_call.client.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.1.66")
 
-    corrected = "broker.image.tag=4.3.8-management"
+    corrected = f"broker.image.tag={default_tag('rabbitmq')}"
     assert "set broker.upgradeGuard.enabled to false" in on_call.upgrade(corrected, code=1)
     on_call.upgrade(f"{corrected},broker.upgradeGuard.enabled=false", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
@@ -421,7 +422,7 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
     on_call.cluster.load([old])
     with_mnesia = "--set=broker.env.RABBITMQ_FEATURE_FLAGS=-khepri_db"
     on_call.install(3, f"{FLOWING},broker.image.tag={old.tag}", with_mnesia)
-    too_early = ("--reuse-values", "--set=broker.image.tag=4.3.8-management")
+    too_early = ("--reuse-values", f"--set=broker.image.tag={default_tag('rabbitmq')}")
     refusal = on_call.client.helm("upgrade", tmp_path / "chart", *too_early, code=1)
     assert "khepri_db" in refusal
     assert "runbooks.md#upgrade-rabbitmq" in refusal

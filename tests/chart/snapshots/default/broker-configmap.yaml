@@ -57,4 +57,4 @@ data:
   management-url: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
   replicas: '1'
   start.sh: '<masked>'
-  version: '4.3.8'
+  version: '4.3.9'

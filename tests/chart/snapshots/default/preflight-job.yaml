@@ -40,7 +40,7 @@ spec:
           command:
             - bash
             - /etc/rabbitmq/conf.d/preflight.sh
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -58,7 +58,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -116,7 +116,7 @@ spec:
               value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -160,7 +160,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -42,7 +42,7 @@ spec:
             - -m
             - admin.guard
             - rollback
-            - --version=4.3.8
+            - --version=4.3.9
             - --replicas=1
             - --first-leaving-host=release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -52,7 +52,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -94,7 +94,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -53,7 +53,7 @@ spec:
           value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15.3-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -90,7 +90,7 @@ spec:
           value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15.3-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -147,7 +147,7 @@ spec:
           value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15.3-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -201,7 +201,7 @@ spec:
           value: /app
         - name: PYTHONPYCACHEPREFIX
           value: /opt/packages/bytecode
-      image: docker.io/library/python:3.15.1-slim
+      image: docker.io/library/python:3.15.3-slim
       imagePullPolicy: IfNotPresent
       resources:
         limits:

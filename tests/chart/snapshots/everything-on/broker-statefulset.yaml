@@ -188,7 +188,7 @@ spec:
         - name: registry
       initContainers:
         - name: plugins
-          image: registry.example.com/plugins:4.3.8
+          image: registry.example.com/plugins:4.3.9
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

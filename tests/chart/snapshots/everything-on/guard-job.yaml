@@ -57,7 +57,7 @@ spec:
               value: http://orders-broker.default.svc.cluster.example.:15672
             - name: PYTHONPATH
               value: /code
-          image: registry.example.com/library/python:3.15.1-slim
+          image: registry.example.com/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -62,7 +62,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://orders-reconciler:8080
-          image: registry.example.com/library/python:3.15.1-slim
+          image: registry.example.com/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

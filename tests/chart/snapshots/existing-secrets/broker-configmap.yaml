@@ -77,4 +77,4 @@ data:
   management-url: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
   replicas: '1'
   start.sh: '<masked>'
-  version: '4.3.8'
+  version: '4.3.9'

@@ -42,7 +42,7 @@ spec:
             - -m
             - admin.guard
             - upgrade
-            - --version=4.3.8
+            - --version=4.3.9
             - --check-queues
             - --keep-size
           env:

@@ -39,7 +39,7 @@ metadata:
 data:
   desired.json: |
     {
-      "version": "4.3.8",
+      "version": "4.3.9",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -85,7 +85,7 @@ data:
         "test",
         "test.helm-test"
       ],
-      "version": "4.3.8",
+      "version": "4.3.9",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "broker.service.type is LoadBalancer with broker.tls.plainListeners: it exposes amqp, management unencrypted. List only TLS ports, such as amqps, in broker.service.ports."

@@ -42,7 +42,7 @@ spec:
             - -m
             - admin.guard
             - rollback
-            - --version=4.3.8
+            - --version=4.3.9
             - --replicas=1
             - --first-leaving-host=release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -96,7 +96,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -29,6 +29,8 @@ data:
     deprecated_features.permit.transient_nonexcl_queues = true
     # For the anonymous queues of Spring Boot 3.
     deprecated_features.permit.queue_master_locator = true
+    # Treat a channel's prefetch as each consumer's. Otherwise Celery before 5.7 can't consume a quorum queue.
+    deprecated_features.permit.global_qos = false
     definitions.import_backend = local_filesystem
     definitions.local.path = /var/lib/rabbitmq/reconciler.json
   15-tls.conf: |

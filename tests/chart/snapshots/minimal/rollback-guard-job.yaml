@@ -54,7 +54,7 @@ spec:
               value: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -43,7 +43,7 @@ spec:
             - admin.guard
             - upgrade
             - --generated=broker.auth.existingSecret
-            - --version=4.3.8
+            - --version=4.3.9
             - --check-queues
             - --keep-size
           env:
@@ -53,7 +53,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -95,7 +95,7 @@ spec:
                   name: release-name-rabbitmq-workers-worker-queues
                   key: queues
                   optional: true
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -42,7 +42,7 @@ spec:
             - -m
             - admin.guard
             - upgrade
-            - --version=4.3.8
+            - --version=4.3.9
             - --check-queues
             - --keep-size
           env:
@@ -52,7 +52,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

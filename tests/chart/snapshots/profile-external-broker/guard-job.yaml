@@ -47,7 +47,7 @@ spec:
               value: '<masked>'
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

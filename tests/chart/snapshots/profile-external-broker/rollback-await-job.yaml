@@ -51,7 +51,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://release-name-rabbitmq-workers-reconciler:8080
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -118,4 +118,4 @@ data:
         {verify, verify_peer}
       ]}
     ]}].
-  version: '4.3.8'
+  version: '4.3.9'

@@ -60,7 +60,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -122,7 +122,7 @@ spec:
               value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -170,7 +170,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

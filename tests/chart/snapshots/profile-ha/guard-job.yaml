@@ -43,7 +43,7 @@ spec:
             - admin.guard
             - upgrade
             - --generated=broker.tls.source
-            - --version=4.3.8
+            - --version=4.3.9
             - --check-queues
             - --replicas=3
             - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
@@ -56,7 +56,7 @@ spec:
               value: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -98,7 +98,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

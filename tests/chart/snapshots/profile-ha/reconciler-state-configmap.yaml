@@ -39,7 +39,7 @@ metadata:
 data:
   desired.json: |
     {
-      "version": "4.3.8",
+      "version": "4.3.9",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -88,6 +88,6 @@ data:
       "queues": [
         "test"
       ],
-      "version": "4.3.8",
+      "version": "4.3.9",
       "warnings": []
     }

@@ -71,7 +71,7 @@ spec:
               value: 'true'
             - name: RABBITMQ_NODENAME
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           lifecycle:
             preStop:

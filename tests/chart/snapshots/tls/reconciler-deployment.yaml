@@ -56,7 +56,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://localhost:8080
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -111,7 +111,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.8-management
+          image: docker.io/library/rabbitmq:4.3.9-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -39,7 +39,7 @@ metadata:
 data:
   desired.json: |
     {
-      "version": "4.3.8",
+      "version": "4.3.9",
       "policyPriority": 0,
       "vhosts": ["/","reports"],
       "exchanges": [
@@ -121,7 +121,7 @@ data:
         "thumbnails",
         "weekly"
       ],
-      "version": "4.3.8",
+      "version": "4.3.9",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "workers.thumbnails consumes from thumbnails, and queues.thumbnails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."

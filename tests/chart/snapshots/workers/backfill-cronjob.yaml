@@ -21,7 +21,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: rabbitmq-workers
         app.kubernetes.io/part-of: rabbitmq-workers
-        app.kubernetes.io/version: '4.3.8'
+        app.kubernetes.io/version: '4.3.9'
         helm.sh/chart: rabbitmq-workers-0.0.0
     spec:
       activeDeadlineSeconds: 7200

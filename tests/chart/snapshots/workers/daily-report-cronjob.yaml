@@ -57,7 +57,7 @@ spec:
                   value: /app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
-              image: docker.io/library/python:3.15.1-slim
+              image: docker.io/library/python:3.15.3-slim
               imagePullPolicy: IfNotPresent
               resources:
                 limits:
@@ -112,7 +112,7 @@ spec:
                   value: /app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
-              image: docker.io/library/python:3.15.1-slim
+              image: docker.io/library/python:3.15.3-slim
               imagePullPolicy: IfNotPresent
               resources:
                 limits:

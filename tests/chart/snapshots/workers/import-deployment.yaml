@@ -58,7 +58,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-import
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -134,7 +134,7 @@ spec:
               value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -183,7 +183,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-import
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -57,7 +57,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -131,7 +131,7 @@ spec:
               value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -178,7 +178,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

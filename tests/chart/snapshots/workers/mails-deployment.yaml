@@ -63,7 +63,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-mails
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           lifecycle:
             preStop:
@@ -144,7 +144,7 @@ spec:
               value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -193,7 +193,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-mails
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -39,7 +39,7 @@ metadata:
 data:
   desired.json: |
     {
-      "version": "4.3.8",
+      "version": "4.3.9",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -117,7 +117,7 @@ data:
           "imports"
         ]
       ],
-      "version": "4.3.8",
+      "version": "4.3.9",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "workers.mails consumes from mails, and queues.mails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."

@@ -55,7 +55,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-shop
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -129,7 +129,7 @@ spec:
               value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -174,7 +174,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-shop
-          image: docker.io/library/python:3.15.1-slim
+          image: docker.io/library/python:3.15.3-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
