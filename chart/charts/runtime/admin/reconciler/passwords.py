@@ -28,7 +28,7 @@ class WrittenPasswords:
         if change.action in ("create", "update"):
             self._passwords[change.key] = change.new["password"]
 
-    def vouch(self, desired: Definitions, actual: Actual) -> Actual:
+    def mark_users(self, desired: Definitions, actual: Actual) -> Actual:
         """Mark each user that got its desired password, and still has the same hash."""
         objects = dict(actual.objects)
         for key, user in of_kind(desired, "user"):

@@ -188,7 +188,7 @@ class Pass:
         """
         while True:
             actual = read_actual(self._api, self._release)
-            actual = self._reconciler.passwords.vouch(self._desired.objects, actual)
+            actual = self._reconciler.passwords.mark_users(self._desired.objects, actual)
             plan = make_plan(self._desired, actual)
             if actual.paused_since:
                 return plan, actual

@@ -57,7 +57,7 @@ DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
 HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
 SALT_BYTES = 4
 HAS_WRITTEN_PASSWORD = "has_written_password"  # noqa: S105 - a field's name
-"""The field by which the reconciler vouches for a user whose hash is not in HASHES."""
+"""Set by reconciler/passwords.py. It decides only for a hash that is not in HASHES."""
 
 
 @dataclass(frozen=True)
