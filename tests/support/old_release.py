@@ -15,6 +15,8 @@ from devcluster.host.programs import Program
 
 FORMAT_1 = "4b523091"
 """The commit of 0.5.0. To try another one, pass OLD=COMMIT to `make drills`."""
+FORMAT_3 = "8297b471"
+"""The commit of 0.7.0."""
 OLD_PYTHON = Program("python3", "python", "3.13.16")
 """The Python in the images of 0.5.0 and 0.6.0."""
 
