@@ -48,19 +48,3 @@ application's users.
     {{- end }}
   {{- end }}
 {{- end -}}
-
-{{/*
-Reports a forgotten values file in a release without workers, where no sample gives it away: the
-release has bindings, and the new values have no queue and no exchange.
-*/}}
-{{- define "rabbitmq-workers.checks.forgottenBindings" -}}
-  {{- $hasContent := or .facts.workers .Values.queues .Values.exchanges .Values.broker.definitions.existingSecret }}
-  {{- if and .Release.IsUpgrade .facts.hasReconciler (not $hasContent) }}
-    {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
-    {{- if (dig "data" "desired.json" "{}" $state | fromJson).bindings }}
-      - these values have no queues and no exchanges, but the release has bindings. A values file is
-        probably missing. Pass all your values. To remove everything on purpose, first upgrade with
-        `bindings: {}` for each queue and exchange
-    {{- end }}
-  {{- end }}
-{{- end -}}

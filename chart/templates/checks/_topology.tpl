@@ -128,6 +128,52 @@
   {{- end }}
 {{- end -}}
 
+{{/*
+Reports an upgrade that drops a value with bindings, which the reconciler would then keep. The rules
+are those of `_keep_unstated_bindings` in admin/topology/claims.py.
+*/}}
+{{- define "rabbitmq-workers.checks.forgottenBindings" -}}
+  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
+  {{- $live := (dig "data" "desired.json" "{}" $state | fromJson).bindings | default list }}
+  {{- $desired := fromJson .facts.state.desired }}
+
+  {{- /* A route is a binding without its app's mark. */}}
+  {{- $routes := dict }}
+  {{- $newRoutes := dict }}
+  {{- range $live | empty | ternary list $desired.bindings }}
+    {{- $route := set (omit . "arguments") "arguments" (omit .arguments "x-app") | toJson }}
+    {{- $_ := set $routes $route true }}
+    {{- if not (has . $live) }}
+      {{- $_ := set $newRoutes $route true }}
+    {{- end }}
+  {{- end }}
+
+  {{- /* A value that takes over one routing key of a list replaces the whole list. */}}
+  {{- $droppedLists := dict }}
+  {{- $movedLists := list }}
+  {{- range $live }}
+    {{- $app := get .arguments "x-app" }}
+    {{- $value := empty $app | ternary (printf "%ss.%s.bindings" .kind .destination) (print "appBindings." $app) }}
+    {{- $list := list $value .destination .source | toJson }}
+    {{- $route := set (omit . "arguments") "arguments" (omit .arguments "x-app") | toJson }}
+
+    {{- if hasKey $newRoutes $route }}
+      {{- $movedLists = append $movedLists $list }}
+    {{- else if not (or (hasKey $routes $route) (has $value $desired.statedBindings)) }}
+      {{- $_ := set $droppedLists $list $value }}
+    {{- end }}
+  {{- end }}
+  {{- range $movedLists }}
+    {{- $_ := unset $droppedLists . }}
+  {{- end }}
+
+  {{- with values $droppedLists | uniq | sortAlpha }}
+    - the release has bindings that these values no longer mention. If a values file is missing, pass
+      all your values. To unbind, set {{ join ", " . }} to {} for one upgrade, in a values file or
+      with --set-json
+  {{- end }}
+{{- end -}}
+
 {{/* Reports a queue that would get its own dead letters. */}}
 {{- define "rabbitmq-workers.checks.deadLetterLoops" -}}
   {{- range $name, $queue := .facts.queues }}

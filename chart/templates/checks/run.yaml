@@ -18,7 +18,9 @@ lines, which `unwrap` joins. A check takes the root context, unless its comment 
 {{- define "rabbitmq-workers.checks" -}}
   {{- /* These come first, because a forgotten values file also causes other errors. */}}
   {{- include "rabbitmq-workers.checks.samples" . }}
-  {{- include "rabbitmq-workers.checks.forgottenBindings" . }}
+  {{- if and .Release.IsUpgrade .facts.hasReconciler }}
+    {{- include "rabbitmq-workers.checks.forgottenBindings" . }}
+  {{- end }}
 
   {{- if .Values.broker.enabled }}
     {{- include "rabbitmq-workers.checks.forgottenSecrets" . }}

@@ -22,7 +22,6 @@ CUSTOM_IMAGE = (
 EXTERNAL = "broker.enabled=false,externalBroker.existingSecret=login"
 EXTRA = "workers.extra.role=consumer"
 BROKER_ONLY = "producer.enabled=false,consumer.enabled=false"
-BINDING = "exchanges.shop.type=topic,queues.orders.bindings.shop={order.*}"
 ALL_KINDS = ("ConfigMap", "StatefulSet", "Deployment", "CronJob")
 
 
@@ -155,30 +154,3 @@ def test_failed_rollout_is_undone_without_asking_only_while_the_old_sample_still
 
 def test_workers_of_another_release_are_no_evidence(render: Render) -> None:
     assert render({}, upgrade_of(render, APP, release="other")).manifests
-
-
-def test_upgrade_of_a_lone_broker_without_its_queues_and_exchanges_is_refused(
-    render: Render,
-) -> None:
-    options = upgrade_of(render, f"{BROKER_ONLY},{BINDING}")
-
-    (error,) = refusals(render, values(BROKER_ONLY), options)
-
-    assert "first upgrade with `bindings: {}`" in error
-
-
-@pytest.mark.parametrize(
-    ("before", "after"),
-    [
-        (BINDING, BINDING),
-        (BINDING, "exchanges.shop.type=topic"),
-        (BINDING, "queues.orders.maxLength=5"),
-        (BINDING, "broker.definitions.existingSecret=export"),
-        ("queues.orders.maxLength=5", "broker.replicas=1"),
-    ],
-)
-def test_lone_broker_can_lose_its_bindings_first_and_then_its_queues(
-    render: Render, before: str, after: str
-) -> None:
-    options = upgrade_of(render, f"{BROKER_ONLY},{before}")
-    assert render(values(f"{BROKER_ONLY},{after}"), options).manifests
