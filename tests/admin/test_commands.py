@@ -192,7 +192,8 @@ def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes
     running.publish("test.delay.10m", 2)
     running.publish("test.delay.6h")
     running.publish("test")
-    running.send("PUT", "policies", "/", "tidy", pattern=".*6h", definition={"expires": 600_000})
+    policy = ("operator-policies", "/", "tidy")
+    running.send("PUT", *policy, pattern=".*6h", definition={"expires": 600_000})
 
     def settled_report() -> Report | None:
         report = doctor(running, monkeypatch, consumed_queues=[])
@@ -200,6 +201,7 @@ def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes
         return report if (queue.ready, queue.delayed) == (1, 3) and codes(report) else None
 
     report = wait_until(settled_report, every_s=0.5)
+    running.send("DELETE", *policy)
     running.send("DELETE", "queues", "/", "test", "contents")
     for name in ("test.delay.10m", "test.delay.6h"):
         running.send("DELETE", "queues", "/", name, "contents")

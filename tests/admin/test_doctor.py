@@ -50,34 +50,6 @@ def await_overrides(deployment: Deployment, *expected: tuple[str, str]) -> list[
 
 @needs_broker
 @pytest.mark.slow
-def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_is_followed(
-    deployment: Deployment,
-) -> None:
-    route = {"dead-letter-exchange": "audit.dead"}
-    ours = {"ours": {"pattern": "^audit$", "priority": 5, "definition": TTL | route}}
-    deployment.upgrade({"queues": {"jobs": {}, "audit": {}}, "policies": ours})
-    by_hand = {"pattern": "^jobs$", "priority": 1}
-    deployment.send("PUT", "policies", "/", "ttl", **by_hand, definition=TTL)
-
-    (finding,) = await_overrides(deployment, ("queue jobs", "error"))
-    assert finding.message.startswith("the policy ttl displaces its own")
-    assert "dead-letter-exchange is unset instead of jobs.dead" in finding.message
-
-    own = deployment.policy("jobs") or {}
-    deployment.send("PUT", "policies", "/", "ttl", **by_hand, definition=own | TTL)
-    (finding,) = await_overrides(deployment, ("queue jobs", "warning"))
-    assert finding.message.endswith("so message-ttl is 60000 instead of unset")
-
-    deployment.publish("jobs")
-    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
-        channel = connection.channel()
-        channel.basic_get("jobs")
-        channel.basic_reject(1, requeue=False)
-    wait_until(lambda: deployment.depth("jobs.dead") == 1)
-
-
-@needs_broker
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("queue", "harmful", "harmless", "effect"),
     [
@@ -86,22 +58,24 @@ def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_
         ("test.delay.5s", {"overflow": "drop-head"}, {"max-length": 1000}, "be lost"),
     ],
 )
-def test_policy_that_endangers_dead_letters_or_retries_is_an_error_until_it_is_corrected(
+def test_operator_policy_that_endangers_dead_letters_or_retries_is_an_error_until_it_is_corrected(
     deployment: Deployment,
     queue: str,
     harmful: dict[str, object],
     harmless: dict[str, object],
     effect: str,
 ) -> None:
-    by_hand = {"pattern": f"^{queue}$", "priority": 1}
-    deployment.send("PUT", "policies", "/", "mine", **by_hand, definition=harmful)
+    policy = ("operator-policies", "/", "mine")
+    deployment.send("PUT", *policy, pattern=f"^{queue}$", definition=harmful)
+    try:
+        (finding,) = await_overrides(deployment, (f"queue {queue}", "error"))
+        assert finding.message.startswith("the operator policy mine ")
+        assert effect in finding.next_step
 
-    (finding,) = await_overrides(deployment, (f"queue {queue}", "error"))
-    assert finding.message.startswith("the policy mine ")
-    assert effect in finding.next_step
-
-    deployment.send("PUT", "policies", "/", "mine", **by_hand, definition=harmless)
-    await_overrides(deployment)
+        deployment.send("PUT", *policy, pattern=f"^{queue}$", definition=harmless)
+        await_overrides(deployment)
+    finally:
+        deployment.send("DELETE", *policy)
 
 
 @needs_broker

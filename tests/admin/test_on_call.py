@@ -134,16 +134,17 @@ def test_imported_export_brings_back_no_earlier_limit(deployment: Deployment) ->
 
 
 def test_full_queue_takes_messages_again_by_the_runbook(deployment: Deployment) -> None:
-    deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
+    entry = {"pattern": "^jobs$", "priority": 999, "definition": {"max-length": 2}}
+    deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}, "policies": {"short": entry}})
     runbook = section(read_page("operations/runbooks.md"), "Full queue")
     for command in (it for it in steps(runbook) if isinstance(it, Command)):
         words = command.words.replace("\\\n", "").partition(" -- rabbitmqctl ")[2]
         output = deployment.broker.ctl(*shlex.split(words))
         assert all(line in output for line in command.shows)
 
-    assert [finding.code for finding in deployment.pod.reconcile()] == [EDITED]
     deployment.publish("jobs", 30)
     assert deployment.depth("jobs") == 30
+    assert EDITED in [finding.code for finding in deployment.pod.reconcile()]
 
 
 def test_policy_returns_with_its_deleted_vhost(deployment: Deployment) -> None:

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from admin.common.definitions import Body, Key, index, key_of, of_kind
+from admin.common.definitions import Body, Key, escape, index, key_of, of_kind
 from admin.common.settings import RECONCILER_USER
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
@@ -21,7 +21,7 @@ def queue(name: str, **arguments: object) -> Body:
 
 def policy(name: str, **definition: object) -> Body:
     fields = {
-        "pattern": f"^{name}$",
+        "pattern": f"^{escape(name)}$",
         "apply-to": "classic_queues",
         "priority": 0,
         "definition": definition,
@@ -161,4 +161,5 @@ def test_delay_queue_is_declared_after_the_policies_and_before_the_bindings() ->
 
     changes = make_plan(desired, actual({})).changes
 
-    assert [change.key.kind for change in changes] == ["queue", "policy", "queue", "binding"]
+    kinds = [change.key.kind for change in changes]
+    assert kinds == ["queue", "policy", "policy", "queue", "binding"]

@@ -74,7 +74,7 @@ def test_unchanged_release_sends_no_change(
 def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
     deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.001}}})
     deployment.upgrade({"queues": {"audit": ONLY_LIMITS}})
-    assert deployment.policy("audit") is None
+    assert deployment.policy("audit") == {"overflow": "reject-publish"}
     deployment.publish("audit", 20)
     assert deployment.depth("audit") == 20
 
@@ -189,7 +189,7 @@ def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
 def test_leftover_keeps_the_protective_keys_of_a_removed_policy(deployment: Deployment) -> None:
     protection = {"delivery-limit": -1, "overflow": "reject-publish"}
     safe = {"pattern": "^jo", "priority": 3, "definition": protection | {"max-length": 9}}
-    jobs = {"deliveryLimit": 5, "deadLetter": {"enabled": False}}
+    jobs = {"maxLength": 5, "deadLetter": {"enabled": False}}
     deployment.upgrade({"queues": {"jobs": jobs}, "policies": {"safe": safe}})
     deployment.upgrade({})
     assert (deployment.policy("safe"), deployment.policy("jobs")) == (None, protection)
@@ -286,7 +286,7 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
     assert (finding.code, finding.subject) == (REFUSED, "policy chart:bad")
     assert "are not recognised policy settings" in finding.message
     assert deployment.get("queues", "/", "new")
-    assert deployment.policy("audit") is None
+    assert deployment.policy("audit") == {"overflow": "reject-publish"}
     assert deployment.broker.accepts("worker", "new")
     assert not deployment.broker.accepts("app", "one")
 

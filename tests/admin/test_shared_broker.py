@@ -14,7 +14,7 @@ from pika.exceptions import ChannelClosedByBroker
 from prometheus_client.parser import text_string_to_metric_families
 
 from admin.commands.doctor import examine
-from admin.common.findings import EDITED, FOREIGN, LEFTOVER, REFUSED
+from admin.common.findings import EDITED, FOREIGN, IGNORED, LEFTOVER, REFUSED
 from admin.common.management import Management
 from admin.reconciler import changes
 from admin.reconciler.pause import pause, resume
@@ -347,15 +347,14 @@ def test_exchange_of_another_type_is_refused(shop: Service, billing: Service) ->
 def test_policy_that_outranks_ours_is_refused_until_the_advice_is_followed(
     deployment: Deployment, shop: Service
 ) -> None:
-    deployment.send("PUT", "policies", VHOST, "default", **CATCH_ALL | {"priority": 100})
-    assert "the policy default displaces its own, with priority 100" in shop.refusal(consuming("a"))
+    deployment.send("PUT", "policies", VHOST, "default", **CATCH_ALL | {"priority": 1000})
+    assert "policy default in vhost apps: it displaces" in shop.refusal(consuming("a"))
 
-    higher = {"externalBroker": {"management": {"policyPriority": 101}}}
-    assert shop.upgrade(consuming("a") | higher) == []
+    higher = {"externalBroker": {"management": {"policyPriority": 1001}}}
+    assert [finding.code for finding in shop.upgrade(consuming("a") | higher)] == [IGNORED]
 
-    deployment.send("PUT", "policies", VHOST, "default", **CATCH_ALL | {"priority": 500})
-    (finding,) = shop.upgrade(consuming("a") | higher)
-    assert (finding.severity, finding.code) == ("error", EDITED)
+    deployment.send("PUT", "policies", VHOST, "default", **CATCH_ALL | {"priority": 5000})
+    assert "policyPriority above" in shop.refusal(consuming("a") | higher)
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,7 @@ OPERATOR = "operator"
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", "owner:chart"}
 ALWAYS_THERE |= {"test", "test.dead", "test.helm-test", *delay_queue_names("test")}
-ALWAYS_THERE |= {"chart:test", "chart:test.dead"}
+ALWAYS_THERE |= {"chart:test", "chart:test.dead", "chart:test.helm-test", "chart:amq.delay.test"}
 """The names of the objects that the broker has before each test."""
 
 

@@ -117,7 +117,7 @@ Usage: root
 
 {
   "version": {{ .facts.isShared | ternary "" .facts.version | toJson }},
-  "policyPriority": {{ .facts.isShared | ternary (int .Values.externalBroker.management.policyPriority) 0 }},
+  "policyPriority": {{ .facts.isShared | ternary (int .Values.externalBroker.management.policyPriority) 1000 }},
   "vhosts": {{ prepend .Values.vhosts "/" | uniq | toJson }},
   "exchanges": {{ include "rabbitmq-workers.state.lines" $exchanges }},
   "queues": {{ include "rabbitmq-workers.state.lines" $queues }},

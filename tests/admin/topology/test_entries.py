@@ -1,71 +1,37 @@
 """No entry of the value `policies` costs one of the chart's queues a message, on a real broker."""
 
-import json
+import os
 import random
 import re
-from contextlib import suppress
 
 import pytest
-from pika.exceptions import NackError
 
 from admin.common.definitions import APPLY_TO, UNSUPPORTED_KEYS
+from admin.common.errors import ApiError
 from admin.common.findings import REFUSED
 from admin.reconciler import changes
 from admin.topology.objects import delay_queue_names
-from tests.admin.services import consuming
-from tests.support.deployment import OPERATOR, Values
+from tests.admin.policies import (
+    OFF,
+    ORDERS,
+    TTL,
+    assert_settled,
+    chosen,
+    entry,
+    obeyed,
+    reject_all,
+    send,
+    store_as_0_7_0,
+)
+from tests.support.deployment import Values
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
-TTL = {"message-ttl": 1}
 ROUTE = {"dead-letter-exchange": "orders.dead"}
-OFF = {"deadLetter": {"enabled": False}}
 BACK_TO_ORDERS = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders"}
-ORDERS = {"queues": {"orders": {}}}
-
-
-def entry(pattern, definition, priority=1, **more):
-    return {"pattern": pattern, "priority": priority, "definition": definition, **more}
-
-
-def obeyed(deployment, queue):
-    """Return the name and the definition of the policy that the broker has chosen for a queue."""
-    row = chosen(deployment)[queue]
-    return row["policy"], dict(row["effective_policy_definition"])
-
-
-def chosen(deployment):
-    """Ask the broker itself, because the management API's statistics lag."""
-    columns = ("name", "policy", "effective_policy_definition")
-    rows = json.loads(deployment.broker.ctl("list_queues", "--formatter=json", *columns))
-    return {row["name"]: row for row in rows}
-
-
-def send(deployment, queue, count=20):
-    """Publish messages, and return how many the broker confirmed."""
-    confirmed = 0
-    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
-        channel = connection.channel()
-        channel.confirm_delivery()
-        for _ in range(count):
-            with suppress(NackError):
-                channel.basic_publish("", queue, b"{}", mandatory=True)
-                confirmed += 1
-    return confirmed
-
-
-def reject_all(deployment, queue):
-    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
-        channel = connection.channel()
-        while method := channel.basic_get(queue)[0]:
-            channel.basic_reject(method.delivery_tag, requeue=False)
-
-
-def assert_settled(deployment):
-    applied = deployment.pod.reconciler.applied
-    deployment.pod.reconcile()
-    assert deployment.pod.reconciler.applied == applied
+CAP = {"max-length": 5}
+DEAD = r"\.dead$"
 
 
 @pytest.mark.parametrize(
@@ -97,7 +63,7 @@ def assert_settled(deployment):
             "orders.dead",
         ),
         (
-            {"failed": {"bindings": {"amq.fanout": [""]}} | OFF},
+            {"orders": OFF, "failed": {"bindings": {"amq.fanout": [""]}} | OFF},
             {"a": entry("^(orders|failed)$", TTL | {"dead-letter-exchange": "amq.fanout"})},
             "failed",
         ),
@@ -106,11 +72,23 @@ def assert_settled(deployment):
             {"a": entry("^orders", {"dead-letter-exchange": "test.dead"})},
             "test.dead",
         ),
+        ({}, {"a": entry("^(?!orders$).*", TTL)}, "orders.dead"),
+        ({}, {"a": entry("^(?!orders$).*", CAP)}, "orders.dead"),
+        ({}, {"a": entry(r"^orders\.", TTL)}, "orders.dead"),
+        ({}, {"a": entry("^orders$", {"dead-letter-exchange": "test.dead"})}, "orders.dead"),
+        (
+            {"orders": {"deadLetter": {"queue": "failed"}}, "failed": {}},
+            {"a": entry("^failed$", TTL)},
+            "failed",
+        ),
     ],
-    ids=["ttl", "all", "unsupported", "custom", "other-type", "no-route", "own-route", "retry"],
+    ids=[
+        *("ttl", "all", "unsupported", "custom", "other-type", "no-route", "own-route", "retry"),
+        *("others-ttl", "others-length", "prefix", "second-route", "listed-target"),
+    ],
 )
 def test_failed_messages_are_kept_under_an_entry(deployment, queues, policies, target):
-    assert deployment.upgrade({"queues": {"orders": {}} | queues, "policies": policies}) == []
+    deployment.upgrade({"queues": {"orders": {}} | queues, "policies": policies})
 
     assert send(deployment, "orders") == 20
     reject_all(deployment, "orders")
@@ -132,6 +110,143 @@ def test_queue_has_both_its_own_settings_and_those_of_the_entry_that_wins(deploy
     definition = obeyed(deployment, "orders")[1]
     assert (definition["consumer-timeout"], definition["max-length"]) == (3_600_000, 5)
     assert "max-length-bytes" not in definition
+
+
+def test_queues_own_values_win_and_one_warning_names_the_values_to_use(deployment):
+    queues = {
+        "jobs": {"timeoutSeconds": 7200, "maxLength": 5},
+        "mails": {"arguments": {"x-message-ttl": 90_000}},
+    }
+    values = {"consumer": {"queues": ["test", "jobs"]}, "queues": queues}
+    deployment.upgrade(values)
+    own = deployment.policy("jobs")
+    keys = {"consumer-timeout": 60_000, "max-length": 99, "message-ttl": 60_000, "expires": 99_000}
+
+    (warning,) = deployment.upgrade(values | {"policies": {"a": entry(".*", keys)}})
+
+    assert obeyed(deployment, "jobs")[1] == own | {"message-ttl": 60_000}
+    assert "message-ttl" not in deployment.policy("mails")
+    assert (warning.severity, warning.subject) == ("warning", "policy chart:a")
+    assert "its max-length doesn't apply to jobs;" in warning.message
+    assert "consumerTimeoutSeconds" in warning.next_step
+    assert "maxLength" in warning.next_step
+
+
+@pytest.mark.parametrize(
+    "policy",
+    [
+        entry(".*", CAP),
+        entry("^test", TTL),
+        entry(r"^test\.", TTL),
+        entry("^test$", {"dead-letter-exchange": "test.dead"}),
+        entry(".*", {"expires": 600_000, "overflow": "drop-head"}, 0),
+    ],
+    ids=["all", "prefix", "dead-and-delayed", "same-route", "for-clients"],
+)
+def test_entry_that_only_leaves_dead_letters_alone_gets_no_warning(deployment, policy):
+    assert deployment.upgrade({"policies": {"a": policy}}) == []
+
+
+def test_entry_that_matches_only_dead_letters_says_how_to_reach_them(deployment):
+    (warning,) = deployment.upgrade({"policies": {"a": entry("dead$", TTL)}})
+
+    assert deployment.policy("test.dead") == {"delivery-limit": -1}
+    assert DEAD in warning.next_step
+
+
+@pytest.mark.parametrize("is_an_entry", [True, False])
+def test_shadowed_entry_for_dead_letters_stays_asleep_and_says_so(deployment, is_an_entry):
+    broad = entry(".*", {"consumer-timeout": 3_600_000}, 2)
+    if not is_an_entry:
+        deployment.send("PUT", "policies", "/", "broad", **broad)
+    others = {"broad": broad} if is_an_entry else {}
+    deployment.upgrade(ORDERS)
+    send(deployment, "orders.dead")
+
+    findings = deployment.upgrade(ORDERS | {"policies": others | {"a": entry(DEAD, CAP)}})
+
+    assert deployment.policy("orders.dead") == {"delivery-limit": -1}
+    assert deployment.depth("orders.dead") == 20
+    (warning,) = (finding for finding in findings if finding.subject == "policy chart:a")
+    assert "broad" in warning.next_step
+
+    deployment.upgrade(ORDERS | {"policies": others | {"a": entry(DEAD, CAP, 3)}})
+    wait_until(lambda: deployment.depth("orders.dead") < 20)
+
+
+def test_narrower_entry_for_dead_letters_outranks_a_broad_one_without_a_warning(deployment):
+    policies = {"a": entry(DEAD, CAP), "b": entry(r"^test\.dead$", {"max-length": 9}, 2)}
+
+    assert deployment.upgrade(ORDERS | {"policies": policies}) == []
+
+    limits = [deployment.policy(name)["max-length"] for name in ("orders.dead", "test.dead")]
+    assert limits == [5, 9]
+
+
+@pytest.mark.parametrize(
+    "after",
+    [
+        {},
+        ORDERS,
+        {"queues": {"orders": {"overflow": "drop-head"}}},
+        {
+            "queues": {"orders": {"overflow": "drop-head"}},
+            "policies": {"a": entry("^orders$", {"max-length": 500})},
+        },
+    ],
+    ids=["with-the-queue", "with-its-settings", "with-its-limit", "raised"],
+)
+def test_overridden_entry_never_applies_while_it_goes_with_the_override(deployment, after):
+    queues = {"orders": {"maxLength": 100, "messageTtlSeconds": 600, "overflow": "drop-head"}}
+    deployment.upgrade({"queues": queues, "policies": {"a": entry("^orders$", CAP | TTL)}})
+    assert send(deployment, "orders") == 20
+
+    deployment.upgrade(after)
+
+    assert (deployment.depth("orders"), deployment.depth("orders.dead")) == (20, 0)
+
+
+def test_queue_keeps_its_route_when_it_leaves_with_an_entry_for_streams(deployment):
+    deployment.upgrade(ORDERS | {"policies": {"a": entry(".*", {"max-age": "9D"})}})
+
+    deployment.upgrade({})
+
+    assert send(deployment, "orders") == 20
+    reject_all(deployment, "orders")
+    wait_until(lambda: deployment.depth("orders.dead") == 20)
+
+
+@pytest.mark.parametrize("after", [{}, {"a": entry(".*", CAP, 999)}], ids=["removed", "lowered"])
+def test_entry_that_0_7_0_stored_above_1000_takes_no_dead_letter_as_it_goes(deployment, after):
+    deployment.upgrade(ORDERS | {"policies": {"a": entry(".*", CAP)}})
+    send(deployment, "orders.dead")
+    store_as_0_7_0(deployment, "chart:orders.dead", 5001)
+    store_as_0_7_0(deployment, "chart:a", 5000)
+
+    deployment.upgrade(ORDERS | {"policies": after})
+
+    assert deployment.stored_policy("chart:orders.dead")["priority"] == 1000
+    assert deployment.depth("orders.dead") == 20
+
+
+def test_entry_waits_until_the_policies_that_0_7_0_stored_outrank_it(deployment, monkeypatch):
+    deployment.upgrade(ORDERS)
+    send(deployment, "orders.dead")
+    store_as_0_7_0(deployment, "chart:orders.dead", 0)
+    apply = changes.apply
+
+    def fail_for_dead_letters(api, change, node):
+        if change.key.name == "chart:orders.dead":
+            raise ApiError(503, "the broker is restarting")
+        apply(api, change, node)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(changes, "apply", fail_for_dead_letters)
+        deployment.attempt(ORDERS | {"policies": {"a": entry(".*", CAP)}})
+    assert deployment.policy("a") is None
+
+    assert deployment.pod.reconcile() == []
+    assert deployment.depth("orders.dead") == 20
 
 
 def test_entry_without_a_priority_leaves_a_queues_own_settings_alone(deployment):
@@ -162,25 +277,6 @@ def test_clients_queue_obeys_the_entry_rather_than_an_imported_policy(deployment
     assert obeyed(deployment, "theirs.delay.5s") == ("chart:a", definition)
 
 
-def test_queue_without_settings_keeps_an_imported_policy_that_outranks_the_entry(deployment):
-    deployment.send("PUT", "policies", "/", "old", pattern="^log$", definition={"max-age": "9D"})
-    policies = {"a": entry(".*", {"max-length-bytes": 9}, 0)}
-
-    deployment.upgrade({"queues": {"log": {"type": "stream"}}, "policies": policies})
-
-    assert deployment.policy("log") is None
-
-
-def test_entry_that_the_queues_type_ignores_leaves_it_its_imported_policy(deployment):
-    route = {"dead-letter-exchange": "test.dead"}
-    deployment.send("PUT", "policies", "/", "old", pattern="^jobs$", definition=route)
-    policies = {"for-streams": entry(".*", {"max-age": "9D"})}
-
-    deployment.upgrade({"queues": {"jobs": OFF}, "policies": policies})
-
-    assert obeyed(deployment, "jobs") == ("old", route)
-
-
 def test_leftover_without_a_policy_keeps_the_route_that_an_entry_gave_it(deployment):
     values = {"policies": {"a": entry("^jobs$", TTL | {"dead-letter-exchange": "test.dead"}, 0)}}
     deployment.upgrade(values | {"queues": {"jobs": OFF}})
@@ -206,16 +302,6 @@ def test_dead_letters_of_a_clients_queue_are_kept_under_the_entry_that_routes_th
     assert_settled(deployment)
 
 
-@pytest.mark.parametrize("queue", ["test", "test.dead"])
-def test_entry_may_route_dead_letters_to_a_clients_queue(deployment, queue):
-    deployment.send("PUT", "queues", "/", "theirs", durable=True)
-    route = {"dead-letter-exchange": "", "dead-letter-routing-key": "theirs"}
-
-    deployment.upgrade({"policies": {"a": entry(f"^{queue}$", route)}})
-
-    assert obeyed(deployment, queue)[1].items() >= route.items()
-
-
 def test_entry_never_outranks_a_queues_policy_while_it_comes_changes_and_goes(
     deployment, monkeypatch
 ):
@@ -233,12 +319,12 @@ def test_entry_never_outranks_a_queues_policy_while_it_comes_changes_and_goes(
             displaced.extend(queue for pattern in winners if pattern == ".*")
 
     monkeypatch.setattr(changes, "apply", apply_and_check)
-    for priority in (1, 7, 3, 0, 5):
+    for priority in (1, 999, 3, 0, 5):
         deployment.upgrade({"policies": {"a": entry(".*", TTL, priority)}})
     deployment.upgrade({})
 
     assert displaced == []
-    assert [each["priority"] for each in deployment.get("policies")] == [0, 0]
+    assert {each["priority"] for each in deployment.get("policies")} == {1000}
     assert [each.subject for each in deployment.pod.reconciler.deletions.findings()] == [
         "policy chart:a"
     ]
@@ -259,6 +345,18 @@ def test_delay_queues_of_a_queue_share_one_policy_and_stay_protected_as_leftover
     assert obeyed(deployment, "orders.delay.6h")[1] == {"overflow": "reject-publish"}
 
 
+def test_policy_of_delay_queues_matches_no_other_queue_of_such_a_name(deployment):
+    deployment.send("PUT", "queues", "/", "theirs.delay.5s", durable=True)
+    deployment.upgrade({"consumer": {"queues": ["test", "orders"]}})
+
+    deployment.upgrade({"queues": {"orders.delay.1m": {}}})
+
+    for queue, policies in {"theirs.delay.5s": 0, "orders.delay.1m": 1}.items():
+        patterns = [policy["pattern"] for policy in deployment.get("policies")]
+        assert sum(bool(re.search(pattern, queue)) for pattern in patterns) == policies
+    assert obeyed(deployment, "orders.delay.1m")[0] == "chart:orders.delay.1m"
+
+
 def test_entry_does_not_displace_the_policies_of_a_queue_that_left_the_values(deployment):
     deployment.upgrade({"consumer": {"queues": ["test", "orders"]}})
     harmful = TTL | {"expires": 600_000, "overflow": "drop-head"}
@@ -269,77 +367,6 @@ def test_entry_does_not_displace_the_policies_of_a_queue_that_left_the_values(de
     assert obeyed(deployment, "orders.dead")[1] == {"delivery-limit": -1}
     assert obeyed(deployment, "orders.delay.5s")[1] == {"overflow": "reject-publish"}
     assert_settled(deployment)
-
-
-@pytest.mark.parametrize(
-    ("definition", "priority"),
-    [(TTL | {"expires": 600_000}, 0), (TTL, 100), ({"max-length": 5}, 1)],
-)
-def test_entry_loses_no_failed_message_of_another_release(
-    deployment, add_service, definition, priority
-):
-    billing = add_service("billing", "/")
-    billing.upgrade(consuming("jobs", "mails", mails={"deadLetter": {"queue": "lost"}}, lost=OFF))
-    stores = ("jobs.dead", "jobs.delay.6h", "lost")
-    assert [send(deployment, name) for name in stores] == [20, 20, 20]
-    before = deployment.get("policies")
-
-    deployment.upgrade({"policies": {"a": entry(".*", definition, priority)}})
-
-    rows = chosen(deployment)
-    for name in stores:
-        assert not dict(rows[name]["effective_policy_definition"]).keys() & definition.keys()
-        assert deployment.depth(name) == 20
-    assert dict(rows["jobs"]["effective_policy_definition"])["dead-letter-exchange"] == "jobs.dead"
-    assert "expires" not in json.dumps(rows)
-    assert billing.pod.reconcile() == []
-    assert_settled(deployment)
-
-    deployment.upgrade({})
-    assert sorted(deployment.get("policies"), key=str) == sorted(before, key=str)
-    assert len(deployment.pod.reconciler.deletions.findings()) == 1
-
-
-def test_route_in_an_entry_that_a_queue_outranks_does_not_hide_its_target(deployment, add_service):
-    queues = {"mails": {"deadLetter": {"queue": "mails-lost"}}, "mails-lost": OFF}
-    add_service("billing", "/").upgrade(consuming("mails", **queues))
-    route = {"dead-letter-exchange": "test.dead"}
-
-    deployment.upgrade({"policies": {"a": entry("^mails$", route, 2), "b": entry("^mails", TTL)}})
-
-    assert "message-ttl" not in obeyed(deployment, "mails-lost")[1]
-
-
-def test_retention_policy_applies_to_the_dead_letters_of_another_release(deployment, add_service):
-    add_service("billing", "/").upgrade(consuming("jobs"))
-
-    deployment.upgrade({"policies": {"a": entry(r"\.dead$", {"max-length": 5}, 101)}})
-
-    assert obeyed(deployment, "jobs.dead")[1] == {"max-length": 5, "delivery-limit": -1}
-
-
-def test_another_release_can_change_a_shielded_queue(deployment, add_service):
-    billing = add_service("billing", "/")
-    billing.upgrade(consuming("jobs", jobs={"maxLength": 5}))
-    deployment.upgrade({"policies": {"a": entry("^jobs$", {"consumer-timeout": 3_600_000}, 101)}})
-
-    billing.upgrade(consuming("jobs", jobs={"deadLetter": {"queue": "lost"}}, lost=OFF))
-    deployment.pod.reconcile()
-
-    own = deployment.policy("jobs", prefix=f"{billing.owner}:")
-    assert obeyed(deployment, "jobs")[1] == own | {"consumer-timeout": 3_600_000}
-
-
-def test_restored_export_has_no_copy_of_a_shield(deployment, add_service):
-    add_service("billing", "/").upgrade(consuming("jobs"))
-    deployment.upgrade({"policies": {"a": entry("^jobs$", TTL, 101)}})
-    export = json.dumps({"policies": [deployment.stored_policy("chart:amq.shield.jobs")]})
-    deployment.upgrade({})
-
-    restore = {"broker": {"definitions": {"existingSecret": "backup"}}}
-    deployment.upgrade(restore, {"backup": {"definitions.json": export}})
-
-    assert not [each for each in deployment.get("policies") if "shield" in each["name"]]
 
 
 def test_dead_letters_are_kept_if_only_an_argument_of_a_clients_queue_routes_them(deployment):
@@ -368,49 +395,6 @@ def test_queue_keeps_its_limit_beside_a_clients_retry_queue(deployment, values):
     deployment.upgrade(values)
 
     assert send(deployment, "orders") == deployment.depth("orders") < 20
-
-
-@pytest.mark.parametrize(("limit", "kept"), [(1000, 1000), (3, None)])
-def test_entry_can_only_raise_the_delivery_limit_of_a_dead_letter_target(deployment, limit, kept):
-    deployment.send("PUT", "queues", "/", "orders-retry", durable=True, arguments=BACK_TO_ORDERS)
-    policies = {"a": entry("^orders$", {"delivery-limit": limit})}
-
-    deployment.upgrade({"queues": {"orders": OFF}, "policies": policies})
-
-    assert obeyed(deployment, "orders")[1].get("delivery-limit") == kept
-
-
-def test_imported_policy_just_above_an_entry_still_outranks_a_queues_policy(deployment):
-    deployment.send("PUT", "policies", "/", "old", **entry("^orders$", ROUTE, 2))
-
-    deployment.upgrade(ORDERS | {"policies": {"a": entry("^orders$", {"max-length": 5})}})
-
-    assert deployment.stored_policy("chart:orders")["priority"] < 2
-    assert obeyed(deployment, "orders") == ("old", ROUTE)
-
-
-def test_advice_undoes_an_edit_of_a_policy_between_an_entry_and_an_imported_one(deployment):
-    deployment.send("PUT", "policies", "/", "old", **entry("^orders$", ROUTE, 2))
-    deployment.upgrade(ORDERS | {"policies": {"a": entry("^orders$", {"max-length": 5})}})
-    deployment.edit_policy("orders", {"max-length": 9})
-    (finding,) = deployment.pod.reconcile()
-
-    deployment.follow(finding)
-
-    assert deployment.policy("orders")["max-length"] == 5
-
-
-@pytest.mark.parametrize("priority", [2, 50])
-def test_queues_policy_outranks_an_entry_as_soon_as_an_operators_policy_is_gone(
-    deployment, priority
-):
-    deployment.send("PUT", "policies", "/", "incident", **entry(".*", {"max-length": 99}, priority))
-    deployment.upgrade({"policies": {"a": entry(".*", TTL)}})
-    assert_settled(deployment)
-
-    deployment.send("DELETE", "policies", "/", "incident")
-
-    assert obeyed(deployment, "test.dead")[1] == {"delivery-limit": -1}
 
 
 def test_refused_entry_fails_the_upgrade_and_the_queues_get_their_own_settings(deployment):
@@ -477,8 +461,9 @@ def test_full_queue_without_dead_letters_refuses_messages(deployment, values):
         {"jobs": OFF | {"maxLength": 5, "overflow": "drop-head"}},
         {"jobs": OFF | {"maxLength": 5, "arguments": {"x-overflow": "drop-head"}}},
         {"jobs": OFF | {"maxLength": 5}, "orders": {"deadLetter": {"queue": "jobs"}}},
+        {"jobs": OFF | {"arguments": {"x-max-length": 5}}, "a": {"deadLetter": {"queue": "jobs"}}},
     ],
-    ids=["chosen", "argument", "dead-letter-target"],
+    ids=["chosen", "argument", "dead-letter-target", "target-with-argument"],
 )
 def test_full_queue_keeps_the_newest_messages_on_request_or_as_a_dead_letter_target(
     deployment, queues
@@ -489,8 +474,7 @@ def test_full_queue_keeps_the_newest_messages_on_request_or_as_a_dead_letter_tar
     wait_until(lambda: deployment.depth("jobs") == 5)
 
 
-RETENTION = r"(\.dead|-failed)$"
-PATTERNS = [".*", "^q", "^q[01]", "^q2$", r"^(?!amq\.)", "delay", r"^q\d(?!\.dead)", RETENTION]
+PATTERNS = [".*", "^q", "^q[01]", "^q2$", r"^(?!q1$)", "delay", r"(\.dead|-failed)$", DEAD]
 SETTINGS = {
     "message-ttl": 1,
     "expires": 1,
@@ -527,7 +511,7 @@ def generate(choose: random.Random) -> Values:
     return {"queues": queues, "policies": policies, "consumer": {"queues": ["test", "q0"]}}
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(int(os.environ.get("SEQUENCES", "6"))))
 def test_generated_entries_lose_no_dead_letter_and_no_waiting_retry(deployment, seed):
     values = generate(random.Random(seed))  # noqa: S311
     deployment.upgrade(values)
@@ -541,13 +525,10 @@ def test_generated_entries_lose_no_dead_letter_and_no_waiting_retry(deployment, 
 
         found = dict(rows[target]["effective_policy_definition"])
         limits = found.keys() & {"message-ttl", "max-length", "max-length-bytes"}
-        aimed = [
-            each["definition"]
-            for each in values["policies"].values()
-            if re.search(each["pattern"], target) and not re.search(each["pattern"], name)
-        ]
+        aimed = [each for each in values["policies"].values() if each["pattern"] == DEAD]
         if limits:
-            assert any(limits <= definition.keys() for definition in aimed)
+            assert target.endswith(".dead")
+            assert any(limits <= each["definition"].keys() for each in aimed)
         else:
             wait_until(lambda: deployment.depth(target) == confirmed)  # noqa: B023
 
@@ -556,10 +537,11 @@ def test_generated_entries_lose_no_dead_letter_and_no_waiting_retry(deployment, 
     assert_settled(deployment)
 
 
-def test_deleted_limits_are_reported_if_their_queue_has_left_the_values(deployment):
-    deployment.upgrade({"queues": {"audit": {"messageTtlSeconds": 3, **OFF}}})
+def test_five_entries_cost_a_queue_one_rename_of_each_policy_that_they_change(deployment):
+    values = {"consumer": {"queues": ["test", *(f"q{number}" for number in range(3))]}}
+    deployment.upgrade(values)
+    policies = {f"e{each}": entry("^q", {"max-length": each}, each) for each in range(1, 6)}
 
-    deployment.upgrade({})
+    deployment.upgrade(values | {"policies": policies})
 
-    deleted = deployment.pod.reconciler.deletions.findings()
-    assert [each.subject for each in deleted] == ["policy chart:audit"]
+    assert deployment.pod.reconciler.applied == len(policies) + 3

@@ -73,7 +73,7 @@ def test_dead_letter_survives_under_a_higher_priority_policy(
     broker: ChartBroker,
 ) -> None:
     pattern, definition = r"^test\.dead$", '{"max-length": 1000}'
-    broker.ctl("set_policy", "--priority=5", "--apply-to=queues", "mine", pattern, definition)
+    broker.ctl("set_policy", "--priority=5000", "--apply-to=queues", "mine", pattern, definition)
     try:
         assert_that_a_dead_letter_outlives_its_readers(broker)
     finally:

@@ -100,16 +100,19 @@ def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -
     assert "252 bytes, but RabbitMQ allows 255, including a suffix" in message
 
 
-def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Render) -> None:
+def test_queues_policies_outrank_every_entry(render: Render) -> None:
     plain = {"pattern": ".*", "definition": {"dead-letter-exchange": "test.dead"}}
-    given = {"last": -1, "zero": 0, "first": 1}
+    given = {"last": -1, "zero": 0, "first": 999}
     policies = {name: {**plain, "priority": priority} for name, priority in given.items()}
     release = render({"policies": {**policies, "plain": plain}})
     priorities = {each["name"]: each["priority"] for each in desired(release)["policies"]}
     assert priorities["plain"] == priorities["zero"]
     # RabbitMQ applies one policy to a queue, and picks arbitrarily between equal priorities.
-    assert priorities["last"] < priorities["zero"] < priorities["test"] < priorities["first"]
-    assert priorities["test"] == priorities["test.dead"]
+    assert priorities["last"] < priorities["zero"] < 0 < priorities["first"] < priorities["test"]
+    assert priorities["test"] == priorities["test.dead"] == 1000
+
+    with pytest.raises(ValuesError, match="999"):
+        render({"policies": {"above": {**plain, "priority": 1000}}})
 
 
 def test_policy_named_like_a_workers_queue_is_refused(render: Render) -> None:

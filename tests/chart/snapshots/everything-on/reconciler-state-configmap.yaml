@@ -42,7 +42,7 @@ data:
   desired.json: |
     {
       "version": "4.3.6",
-      "policyPriority": 0,
+      "policyPriority": 1000,
       "vhosts": ["/"],
       "exchanges": [
       ],

@@ -40,7 +40,7 @@ data:
   desired.json: |
     {
       "version": "4.3.9",
-      "policyPriority": 0,
+      "policyPriority": 1000,
       "vhosts": ["/"],
       "exchanges": [
       ],

@@ -40,7 +40,7 @@ data:
   desired.json: |
     {
       "version": "4.1.3",
-      "policyPriority": 0,
+      "policyPriority": 1000,
       "vhosts": ["/"],
       "exchanges": [
       ],

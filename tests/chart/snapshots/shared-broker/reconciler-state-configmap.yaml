@@ -40,7 +40,7 @@ data:
   desired.json: |
     {
       "version": "",
-      "policyPriority": 100,
+      "policyPriority": 1000,
       "vhosts": ["/"],
       "exchanges": [
         {"name":"orders","type":"topic"}

@@ -7,7 +7,7 @@ consume from somebody else's queue.
 from contextlib import closing
 
 from admin.common.errors import AdminError, LoginError
-from admin.common.findings import show, show_findings
+from admin.common.findings import REFUSED, show, show_findings
 from admin.common.fixed_settings import change_findings
 from admin.common.login import connect, login_finding
 from admin.common.management import wait_for_network
@@ -26,7 +26,8 @@ def admit(settings: Settings) -> bool:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))
             changes = change_findings(api, settings, release.owner, release.vhost)
-            findings = list(plan.conflicts.values()) or list(changes)
+            refusals = (finding for finding in plan.notices if finding.code == REFUSED)
+            findings = [*plan.conflicts.values(), *refusals] or list(changes)
     except LoginError as error:
         findings = [login_finding(error, is_external=True)]
     except AdminError as error:

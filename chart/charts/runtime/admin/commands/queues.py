@@ -8,13 +8,12 @@ from time import monotonic, sleep
 
 from admin.brokers.replicas import DEFAULT_REPLICAS, quorum_path
 from admin.commands.routes import read_routes
-from admin.common.dead_letters import count_stuck, describe_route, effective_settings
-from admin.common.definitions import Body, Key
+from admin.common.dead_letters import count_stuck, describe_route, route_in
+from admin.common.definitions import OWNER_PREFIX, Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
 from admin.common.management import Management, list_path
 from admin.common.settings import Release
 from admin.reconciler.unmanaged import delete_command
-from admin.topology.marks import PREFIX
 from admin.topology.objects import delay_queue_names, delay_target
 from admin.topology.routes import Name, Routes
 
@@ -85,7 +84,8 @@ def read_queues(api: Management, release: Release) -> list[Queue]:
     sources: dict[Name, set[str]] = defaultdict(set)
     for (vhost, source), bindings in routes.bindings.items():
         for binding in bindings:
-            if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
+            is_claim = source.startswith(OWNER_PREFIX)
+            if binding["destination_type"] == "queue" and source and not is_claim:
                 sources[vhost, binding["destination"]].add(source)
 
     for row in found:
@@ -197,24 +197,21 @@ def _parse_queue(row: Body, rows: Mapping[Name, Body], routes: Routes, sources: 
         exchanges=tuple(sorted(sources)),
         is_temporary=bool(row.get("exclusive") or row.get("auto_delete")),
         is_durable=row.get("durable", True),
-        has_dead_letter_exchange="dead-letter-exchange" in effective_settings(row),
+        has_dead_letter_exchange=route_in(row) is not None,
         stuck=count_stuck(row),
         route=describe_route(row) if count_stuck(row) else "",
     )
 
 
 def _dead_letter_queues(row: Body, routes: Routes) -> set[str]:
-    settings = effective_settings(row)
-    # By convention, NAME.retry holds messages for a while and then returns them to NAME.
-    is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
-    is_delay_queue = delay_target(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
-    if "dead-letter-exchange" not in settings or is_delay_queue or is_retry_queue:
+    route = route_in(row)
+    if route is None or route == ("", None):
         return set()
 
-    exchange, key = settings["dead-letter-exchange"], settings.get("dead-letter-routing-key")
-    if exchange:
-        return routes.find_queues(row["vhost"], exchange, key)
-    return {key} if key else set()
+    # By convention, NAME.retry holds messages for a while and then returns them to NAME.
+    is_retry_queue = row["name"] == f"{route.key}.retry"
+    is_delay_queue = delay_target(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
+    return set() if is_delay_queue or is_retry_queue else routes.find_targets(row["vhost"], route)
 
 
 def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:

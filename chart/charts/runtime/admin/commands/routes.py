@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from admin.common.dead_letters import COLUMNS, describe_route, effective_settings
+from admin.common.dead_letters import COLUMNS, describe_route, route_in
 from admin.common.definitions import Key
 from admin.common.findings import Finding
 from admin.common.management import Management, list_path
@@ -22,16 +22,17 @@ def read_routes(api: Management, release: Release) -> Routes:
 def route_findings(api: Management, release: Release) -> Iterator[Finding]:
     """Warn about each of the release's queues whose dead letters can't reach any queue."""
     routes = read_routes(api, release)
-    for queue in api.get(f"{list_path('queues', release)}?columns={COLUMNS}"):
-        settings = effective_settings(queue)
-        if queue["name"] not in release.queues or "dead-letter-exchange" not in settings:
+    queues = api.get(f"{list_path('queues', release)}?columns={COLUMNS}")
+    existing = {(queue["vhost"], queue["name"]) for queue in queues}
+    for queue in queues:
+        vhost, route = queue["vhost"], route_in(queue)
+        if queue["name"] not in release.queues or route is None:
             continue
 
-        vhost, exchange = queue["vhost"], settings["dead-letter-exchange"]
         # A policy can name an alternate exchange too, which the list of exchanges doesn't show.
-        has_policy = routes.exchanges.get((vhost, exchange), {}).get("policy")
-        key = settings.get("dead-letter-routing-key")
-        if has_policy or routes.find_queues(vhost, exchange, key):
+        has_policy = routes.exchanges.get((vhost, route.exchange), {}).get("policy")
+        targets = {(vhost, name) for name in routes.find_targets(vhost, route)}
+        if has_policy or targets & existing:
             continue
 
         subject = str(Key("queue", vhost, queue["name"]))

@@ -14,6 +14,7 @@ from admin.common.findings import (
     DIFFERS,
     EDITED,
     FOREIGN,
+    IGNORED,
     KEPT,
     PAUSED,
     REFUSED,
@@ -112,6 +113,8 @@ def _verdict(status: Status, timeout: float) -> str:
         return "The reconciler is paused. The values apply once it is resumed."
     if EDITED in codes or FOREIGN in codes:
         return "The broker follows the values, apart from the differences above."
+    if IGNORED in codes:
+        return "The broker matches the values, but the policies above don't fully apply."
     if DIFFERS in codes:
         return "The broker matches the values, apart from the settings above that can't change."
     return "The broker matches the values."

@@ -1,32 +1,44 @@
 """Where a queue sends its dead letters, and those that can't get there.
 
-A quorum queue keeps a dead letter until the next queue has confirmed it. The functions take a queue
-as the management API lists it.
+A quorum queue keeps a dead letter until the next queue has confirmed it. A `row` is a queue as the
+management API lists it.
 """
+
+from typing import NamedTuple
 
 from admin.common.definitions import Body
 
 COLUMNS = "vhost,name,arguments,effective_policy_definition,messages_dlx"
-"""The fields of a queue that these functions read."""
+"""The fields of a row that these functions read."""
+ROUTE_KEYS = ("dead-letter-exchange", "dead-letter-routing-key")
 
 
-def effective_settings(queue: Body) -> Body:
-    """Return the settings of a queue's policy and arguments, without the prefix x-."""
-    # Read only the x- arguments. RabbitMQ ignores the others, so they may hold anything.
-    arguments = {name[2:]: value for name, value in queue["arguments"].items() if name[:2] == "x-"}
-    return (queue.get("effective_policy_definition") or {}) | arguments
+class Route(NamedTuple):
+    """Where dead letters go. Without a `key`, each keeps its own routing key."""
+
+    exchange: str
+    key: str | None
 
 
-def count_stuck(queue: Body) -> int:
+def find_route(arguments: Body, definition: Body) -> Route | None:
+    """Return the route of a queue with these arguments and this policy. An argument wins."""
+    exchange, key = (arguments.get(f"x-{name}", definition.get(name)) for name in ROUTE_KEYS)
+    return None if exchange is None else Route(exchange, key)
+
+
+def route_in(row: Body) -> Route | None:
+    """Return a listed queue's route."""
+    return find_route(row["arguments"], row.get("effective_policy_definition") or {})
+
+
+def count_stuck(row: Body) -> int:
     """Return how many dead letters, or expired delays, are still inside a queue."""
-    return int(queue.get("messages_dlx") or 0)
+    return int(row.get("messages_dlx") or 0)
 
 
-def describe_route(queue: Body) -> str:
+def describe_route(row: Body) -> str:
     """Return the target of a queue's dead letters, such as "the queue orders.dead"."""
-    settings = effective_settings(queue)
-    exchange = settings.get("dead-letter-exchange")
-    key = settings.get("dead-letter-routing-key")
+    exchange, key = route_in(row) or ("", None)
     if exchange and key:
         return f"the exchange {exchange} with the routing key {key}"
     if exchange:

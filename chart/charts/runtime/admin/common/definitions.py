@@ -43,6 +43,9 @@ BROKER_OWNER = "chart"
 """The owner name of the release that runs the broker. Other releases are NAMESPACE.FULLNAME."""
 DECLARED_BY = "x-declared-by"
 """The argument that names the owner who created a queue; see topology/marks.py."""
+OWNER, UNBIND = "x-owner", "x-unbind"
+"""The arguments that name a binding's owner, and a binding that a rollback removes."""
+OWNER_PREFIX = "owner:"
 MATCH_SECONDS = 0.25
 """The CPU time allowed for one pattern match. RabbitMQ limits backtracking, but Python doesn't."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
@@ -96,6 +99,18 @@ def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
     return ((key, body) for key, body in definitions.items() if key.kind == kind)
 
 
+def binding_from_values(binding: Body) -> Body:
+    """Return a binding of desired.json in RabbitMQ's format."""
+    return {
+        "vhost": binding["vhost"],
+        "source": binding["source"],
+        "destination": binding["destination"],
+        "destination_type": binding["kind"],
+        "routing_key": binding.get("routingKey", ""),
+        "arguments": binding.get("arguments", {}),
+    }
+
+
 def destination_of(binding: Body) -> Key:
     """Return the queue or exchange that a binding leads to."""
     return Key(binding["destination_type"], binding["vhost"], binding["destination"])
@@ -116,6 +131,13 @@ def is_usable(policy: Body, queue: Key, type_: str) -> bool:
     """Return whether a policy may match a queue of this type, and has only keys for that type."""
     unsupported = policy["definition"].keys() & UNSUPPORTED_KEYS.get(type_, set())
     return applies(policy, queue, type_) and not unsupported
+
+
+def find_policy(queue: Key, body: Body, objects: Definitions) -> Key | None:
+    """Return the policy among `objects` that a queue obeys. The first one wins a tie."""
+    policies = of_kind(objects, "policy")
+    usable = (key for key, policy in policies if is_usable(policy, queue, queue_type(body)))
+    return max(usable, key=lambda key: objects[key]["priority"], default=None)
 
 
 def escape(name: str) -> str:

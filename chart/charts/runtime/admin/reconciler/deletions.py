@@ -2,7 +2,7 @@
 
 from time import gmtime, strftime, time
 
-from admin.common.definitions import Body, Definitions, Key, of_kind
+from admin.common.definitions import UNBIND, Body, Definitions, Key, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
@@ -40,7 +40,7 @@ def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
     body = actual.objects[key]
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
-    if marks.only_protects(key):
+    if marks.only_protects(key) or UNBIND in body.get("arguments", {}):
         return False
     if key.kind == "binding" and _has_duplicate(key, {**actual.objects, **desired}):
         return False
@@ -50,10 +50,6 @@ def _is_worth_reporting(key: Key, actual: Actual, desired: Definitions) -> bool:
         return False
 
     queue = _generated_for(key, body)
-    # If the queue is still in the values, a policy without a route may have served only an entry.
-    has_no_route = key.kind == "policy" and "dead-letter-exchange" not in body["definition"]
-    if has_no_route and queue in desired:
-        return False
     return queue is None or queue in actual.owned
 
 

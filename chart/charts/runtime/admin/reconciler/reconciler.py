@@ -201,7 +201,7 @@ class Pass:
             if not untried:
                 return plan, actual
 
-            for change in _up_to_claims(untried):
+            for change in _up_to_next_read(untried, self._desired.entries):
                 self._try_change(change, actual)
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
@@ -329,13 +329,16 @@ class Pass:
             return api.accepts_login()
 
 
-def _up_to_claims(untried: list[Change]) -> list[Change]:
-    """Return the changes up to the last new claim.
+def _up_to_next_read(untried: list[Change], entries: set[Key]) -> list[Change]:
+    """Return the changes up to the last new claim, or else up to the last stored entry.
 
-    The rest must wait for the next read, which shows whether another release claimed first.
+    The rest must wait for the next read, which shows whether another release claimed first, and
+    which entries the broker has accepted.
     """
     claims = [number for number, change in enumerate(untried) if marks.is_claim(change.new)]
-    return untried[: claims[-1] + 1] if claims else untried
+    stored = [number for number, change in enumerate(untried) if change.key in entries]
+    last = claims or stored
+    return untried[: last[-1] + 1] if last else untried
 
 
 def _is_blocked_by_conflict(change: Change, vhost: str) -> bool:

@@ -12,21 +12,21 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from admin.common.definitions import (
-    BROKER_OWNER,
+    OWNER,
+    UNBIND,
     Body,
     Key,
-    applies,
     destination_of,
     escape,
+    find_policy,
     of_kind,
     queue_type,
 )
-from admin.common.findings import CLASSIC_QUEUE, EDITED, FOREIGN, REFUSED, Finding
+from admin.common.findings import CLASSIC_QUEUE, FOREIGN, REFUSED, RETIRE, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.objects import QueueGroup, delay_target, main_queue
-from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
 from admin.topology.unrouted import find_dead_letter_exchange, find_users
 
 
@@ -88,8 +88,7 @@ class _OwnershipResolver:
         self._find_queues_that_others_need()
         self._report_foreign_bindings()
         self._check_exchanges()
-        if self._owner != BROKER_OWNER:
-            self._check_priorities()
+        self._check_entries()
         return self._state
 
     def _resolve_group(self, group: QueueGroup) -> None:
@@ -146,7 +145,7 @@ class _OwnershipResolver:
                 self._refuse_foreign(queue, group)
 
             if group.adopt:
-                self._supersede_manual_policy(queue)
+                self._supersede_manual_policy(queue, group)
 
     def _become_successor(self, group: QueueGroup) -> None:
         """Wait for the holder. Until then, add only our bindings and the group's missing queues."""
@@ -185,13 +184,7 @@ class _OwnershipResolver:
     def _withhold_dead_letter_exchange(self, group: QueueGroup) -> None:
         """Keep the workers from rejecting messages that the broker would drop (unrouted.py)."""
         main, wanted, found = group.main, self._desired.objects, self._actual.objects
-        # An entry of `policies` that has no route doesn't change what the workers expect.
-        expected = {
-            key: body
-            for key, body in wanted.items()
-            if key not in self._desired.entries or "dead-letter-exchange" in body["definition"]
-        }
-        name = find_dead_letter_exchange(main, expected)
+        name = find_dead_letter_exchange(main, wanted)
         if name is None or name == find_dead_letter_exchange(main, found):
             return
 
@@ -242,6 +235,12 @@ class _OwnershipResolver:
         """Keep the bindings whose value is absent, because that is how a forgotten file looks."""
         found = of_kind(self._actual.objects, "binding")
         own = {key: binding for key, binding in found if key in self._actual.owned}
+
+        # A rollback's mark stays until its binding is gone, see common/unbinding.py.
+        for key in [key for key, binding in own.items() if UNBIND in binding["arguments"]]:
+            mark = own.pop(key)
+            if own.pop(key._replace(name=mark["arguments"][UNBIND]), None):
+                self._state.objects[key] = mark
 
         # If another value takes over one of a list's routing keys, that value replaces the whole
         # list. This is how an app's bindings get from `queues` to `appBindings`, and back.
@@ -295,18 +294,21 @@ class _OwnershipResolver:
             if queue in self._own_queues and owner != self._owner:
                 self._state.superseded.append(key)
 
-    def _supersede_manual_policy(self, queue: Key) -> None:
+    def _supersede_manual_policy(self, queue: Key, group: QueueGroup) -> None:
         """Mark an adopted queue's manually created policy for deletion.
 
         Do this only in the pass that creates our policy: `adopt: true` can stay in the values, and
         a policy that an operator adds later must be kept.
         """
         own = marks.queue_policy(queue, self._owner)
-        if own in self._actual.objects or own not in self._state.objects:
-            return
+        if queue in group.delay_queues:
+            own = marks.delay_policy(queue, self._owner)
+        elif own not in self._state.objects:
+            return  # A queue without settings keeps the keys of that policy.
 
         manual = queue._replace(kind="policy")
-        if self._actual.objects.get(manual, {}).get("pattern") == f"^{escape(queue.name)}$":
+        pattern = self._actual.objects.get(manual, {}).get("pattern")
+        if own not in self._actual.objects and pattern == f"^{escape(queue.name)}$":
             self._state.superseded.append(manual)
 
     def _find_queues_that_others_need(self) -> None:
@@ -338,7 +340,7 @@ class _OwnershipResolver:
             ):
                 continue
 
-            owner = (binding.get("arguments") or {}).get(marks.OWNER)
+            owner = (binding.get("arguments") or {}).get(OWNER)
             if not isinstance(owner, str) or owner in self._successors_of(queue):
                 continue
 
@@ -355,40 +357,30 @@ class _OwnershipResolver:
                 step = "Use its type, or a new name. Others may publish to it, so don't delete it."
                 self._refuse(key, message, step)
 
-    def _check_priorities(self) -> None:
-        """Report foreign policies that outrank a queue's own, and lack its dead-letter route.
+    def _check_entries(self) -> None:
+        """Refuse an entry of `policies` that another release's queue would obey.
 
-        A queue obeys only one policy, and managed brokers come with one that matches all queues.
+        Before 0.8.0, a release's policies had a low priority, and shields protected its queues.
         """
-        rivals = [
-            policy
-            for key, policy in of_kind(self._actual.objects, "policy")
-            if not (
-                key in self._actual.owned or key in self._state.superseded or marks.is_shield(key)
-            )
-        ]
+        objects, priority = self._actual.objects, self._desired.policy_priority
+        entries = {key: self._desired.objects[key] for key in self._desired.entries}
+        policies = marks.find_queue_policies(objects)
+        low_owners = {owner for key, _, owner in policies if objects[key]["priority"] < priority}
 
-        for queue in sorted(self._own_queues):
-            own = self._state.objects.get(marks.queue_policy(queue, self._owner))
-            if own is None:
+        for queue, owner in self._owners.items():
+            is_exposed = owner in low_owners or marks.shield(queue) in objects
+            if not is_exposed or owner in ("", self._owner) or queue in self._own_queues:
                 continue
 
-            type_ = queue_type(self._state.objects[queue])
-            shield = self._actual.objects.get(marks.shield(queue), own)
-            priority = max(own["priority"], shield["priority"])
-            for rival in rivals:
-                outranks = rival["priority"] >= priority and applies(rival, queue, type_)
-                if outranks and loses_dead_letters(own["definition"], rival["definition"]):
-                    self._report_rival(queue, rival)
-
-    def _report_rival(self, queue: Key, rival: Body) -> None:
-        message = f"the policy {rival['name']} displaces its own, with priority {rival['priority']}"
-        step = f"{LOST_ROUTE} Set externalBroker.management.policyPriority higher than that."
-        if queue in self._actual.owned:
-            # An operator may have added that policy during an incident, so don't block upgrades.
-            self._state.notices.append(Finding("error", EDITED, str(queue), message, step))
-        else:
-            self._refuse(queue, message, step)
+            own = (marks.queue_policy(queue, owner), marks.delay_policy(queue, owner))
+            candidates = entries | {key: objects[key] for key in own if key in objects}
+            if (entry := find_policy(queue, objects[queue], candidates)) in entries:
+                message = f"{self._ownership(queue)}, and could lose messages to the {entry}"
+                step = (
+                    "Upgrade that release first, and remove its policyPriority. "
+                    f"If the release is gone, delete its queues as in {RETIRE}."
+                )
+                self._refuse(queue, message, step)
 
     def _refuse(self, key: Key, message: str, step: str) -> None:
         self._state.conflicts[key] = Finding("error", REFUSED, str(key), message, step)

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Mapping
 
-from admin.common.definitions import ACCESS_KINDS, Body, Definitions, Key, matches
+from admin.common.dead_letters import find_route
+from admin.common.definitions import ACCESS_KINDS, OWNER, Body, Definitions, Key, matches
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
 from admin.topology.objects import main_queue
@@ -58,7 +59,7 @@ def _references(change: Change) -> Iterator[Key]:
         yield destination
         if destination.kind == "queue":
             # Without its policy, a queue has no limit and drops what fails.
-            yield marks.queue_policy(destination, body["arguments"][marks.OWNER])
+            yield marks.queue_policy(destination, body["arguments"][OWNER])
     elif kind == "policy":
         # A policy also marks its queue as ours, and needs no permission on that queue. So it must
         # wait for the claim, which the broker may have refused.
@@ -68,26 +69,20 @@ def _references(change: Change) -> Iterator[Key]:
 
         definition = body["definition"]
         yield Key("exchange", vhost, str(definition.get("alternate-exchange")))
-        if definition.get("dead-letter-exchange"):
-            yield Key("exchange", vhost, str(definition["dead-letter-exchange"]))
-        else:
-            yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
+        exchange, key = find_route({}, definition) or ("", None)
+        yield Key("exchange", vhost, str(exchange)) if exchange else Key("queue", vhost, str(key))
     elif change.key == imports.USERS:
         yield imports.TOPOLOGY
 
 
 def _would_displace(change: Change, other: Change) -> bool:
-    """Return whether `change` stores an entry that the queue's policy in `other` has to outrank."""
-    is_stored = all(each.action in ("create", "update") for each in (change, other))
-    if not (is_stored and change.key.kind == other.key.kind == "policy"):
+    """Return whether `change` stores a policy that the one in `other` has yet to outrank."""
+    is_stored = all(each.key.kind == "policy" and each.new for each in (change, other))
+    if not is_stored or change.key.vhost != other.key.vhost:
         return False
 
-    if marks.only_protects(other.key):
-        return not marks.only_protects(change.key) and other.key.vhost == change.key.vhost
-
-    queues = (queue for _, queue, _ in marks.find_queue_policies({other.key: other.new}))
-    pattern = change.new["pattern"]
-    return any(each.vhost == change.key.vhost and matches(pattern, each.name) for each in queues)
+    is_rising = not other.old or other.old["priority"] <= change.new["priority"]
+    return bool(is_rising and other.new["priority"] > change.new["priority"])
 
 
 def _replaces(other: Change, change: Change, actual: Definitions) -> bool:

@@ -27,7 +27,7 @@ class Desired:
     entries: set[Key] = field(default_factory=set)
     """The policies from the value `policies`. Every other policy belongs to one queue."""
     policy_priority: int = 0
-    """The priority of a queue's policy, unless it has to outrank an entry."""
+    """The priority of the queues' policies."""
     stated_bindings: set[str] = field(default_factory=set)
     """The paths of the values that list bindings, or are empty. Other bindings stay as they are."""
     unknown_roles: set[str] = field(default_factory=set)

@@ -78,7 +78,7 @@ def _remove_marks(document: dict[str, Any]) -> set[Key]:
             key = key_of(kind, entry)
             is_own = own_exchange in (key.name, entry.get("source")) or is_private(key)
             is_reconciler = kind in ("user", "permission") and key.name == RECONCILER_USER
-            if is_own or is_reconciler or marks.is_shield(key):
+            if is_own or is_reconciler or marks.only_protects(key):
                 continue
 
             kept.append(marks.unmark(kind, entry, BROKER_OWNER))

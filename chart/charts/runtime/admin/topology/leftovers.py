@@ -6,22 +6,24 @@ whose type differs from the values also needs a policy that fits its actual type
 
 from collections.abc import Iterator
 
-from admin.common.definitions import APPLY_TO, Body, Definitions, Key, applies, of_kind, queue_type
+from admin.common.dead_letters import find_route
+from admin.common.definitions import (
+    APPLY_TO,
+    Body,
+    Definitions,
+    Key,
+    find_policy,
+    of_kind,
+    queue_type,
+)
 from admin.topology.actual import Actual
 from admin.topology.marks import queue_policy
-from admin.topology.objects import policy_for_queue
+from admin.topology.objects import delay_target, policy_for_queue
 
 LIMIT_KEYS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. A leftover keeps all other keys."""
 COMMON_KEYS = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
 """Keys that classic and quorum queues share. A queue ignores a policy with an unsupported key."""
-
-
-def placeholder(queue: Body) -> dict[str, object]:
-    """Return a harmless definition for a policy that only keeps others away: it can't be empty."""
-    if queue_type(queue) == "stream":
-        return {"queue-leader-locator": "client-local"}
-    return {"overflow": queue["arguments"].get("x-overflow", "reject-publish")}
 
 
 def find_retained(desired: Definitions, actual: Actual, owner: str) -> dict[Key, Body]:
@@ -38,9 +40,7 @@ def _retained_policies(
 ) -> Iterator[tuple[Key, Body]]:
     found = of_kind(actual.objects, "queue")
     queues = [key for key, _ in found if key in actual.owned or key in desired]
-    own_policies = {queue_policy(queue, owner) for queue in queues}
     policies = dict(of_kind(actual.objects, "policy"))
-    shared = {key: policy for key, policy in policies.items() if key not in own_policies}
 
     for queue in queues:
         key = queue_policy(queue, owner)
@@ -58,37 +58,11 @@ def _retained_policies(
                 yield from _policy_for_other_type(
                     key, _with_common_keys(desired[key], type_), desired
                 )
-        elif key not in desired:
-            candidates = dict(shared)
-            if key in policies:
-                candidates[key] = policies[key]
-            matching = {
-                name: policy for name, policy in candidates.items() if applies(policy, queue, type_)
-            }
-            leaving = {name for name in matching if name in actual.owned and name not in desired}
-            yield from _policy_for_leftover(key, queue, actual.objects[queue], matching, leaving)
-
-
-def _policy_for_leftover(
-    key: Key, queue: Key, body: Body, matching: Definitions, leaving: set[Key]
-) -> Iterator[tuple[Key, Body]]:
-    """Give a leftover its own policy: the one that is about to be deleted, without its limits.
-
-    `matching` has the policies that match the queue, and `leaving` those that left the values.
-    """
-    effective = max(matching, key=lambda name: matching[name]["priority"], default=key)
-    source = effective if effective in leaving else key
-    if source not in leaving:
-        return
-
-    definition = _without_limits(matching[source])
-    if not definition and matching.keys() - leaving:
-        # A queue obeys one policy. Without ours, it would get the limits of a broader one.
-        definition = placeholder(body)
-
-    if definition:
-        policy = policy_for_queue(queue, queue_type(body), definition, matching[source]["priority"])
-        yield key, {**policy, "name": key.name}
+        elif key not in desired and (key in policies or not delay_target(queue.name)):
+            # Before 0.8.0, a queue without settings had no policy of its own.
+            source = key if key in policies else find_policy(queue, actual.objects[queue], policies)
+            definition = _without_limits(policies[source]) if source else {}
+            yield key, {**policy_for_queue(queue, type_, definition, 0), "name": key.name}
 
 
 def _policy_for_other_type(
@@ -120,15 +94,12 @@ def _retained_bindings(
     policies: Definitions, desired: Definitions, actual: Actual
 ) -> Iterator[tuple[Key, Body]]:
     """Keep the bindings of a leftover's dead-letter exchange, unless the values replace them."""
-    settings = [(key.vhost, policy["definition"]) for key, policy in policies.items()]
+    routes = {(key.vhost, find_route({}, each["definition"])) for key, each in policies.items()}
     for key, queue in of_kind(actual.objects, "queue"):
         if key in actual.owned and key not in desired:
-            settings.append((key.vhost, queue["arguments"]))
+            routes.add((key.vhost, find_route(queue["arguments"], {})))
 
-    names = ("dead-letter-exchange", "x-dead-letter-exchange")
-    needed = {
-        (vhost, str(each[name])) for vhost, each in settings for name in names if name in each
-    }
+    needed = {(vhost, route.exchange) for vhost, route in routes if route}
     rebound = {_route(binding) for _, binding in of_kind(desired, "binding")}
 
     for key, binding in of_kind(actual.objects, "binding"):

@@ -18,6 +18,8 @@ from admin.common.definitions import (
     APPLY_TO,
     BROKER_OWNER,
     DECLARED_BY,
+    OWNER,
+    OWNER_PREFIX,
     Body,
     Definitions,
     Key,
@@ -28,12 +30,11 @@ from admin.common.definitions import (
 from admin.topology.objects import delay_target
 
 OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
-PREFIX = "owner:"
-OWNER, APP = "x-owner", "x-app"
+APP = "x-app"
 DELAY_POLICY = "amq.delay."
 """The prefix of a policy for delay queues. RabbitMQ allows no queue of such a name."""
-SHIELD = f"{BROKER_OWNER}:amq.shield."
-"""The prefix of a policy that keeps the entries of `policies` away from another release's queue."""
+SHIELD = "amq.shield."
+"""The prefix of a policy with which 0.7.0 kept entries away from another release's queue."""
 HOLDER, SUCCESSOR = "claim", "next"
 """The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 
@@ -47,7 +48,7 @@ def mark(kind: str, body: Body, owner: str) -> Body:
     if kind == "policy":
         return {**body, "name": f"{owner}:{body['name']}"}
     if kind == "user":
-        return {**body, "tags": [*body["tags"], f"{PREFIX}{owner}:{body['role']}"]}
+        return {**body, "tags": [*body["tags"], f"{OWNER_PREFIX}{owner}:{body['role']}"]}
     return body
 
 
@@ -56,7 +57,7 @@ def unmark(kind: str, body: Body, owner: str) -> Body:
     if kind == "policy":
         return {**body, "name": body["name"].removeprefix(f"{owner}:")}
     if kind == "user" and role_of(body, owner):
-        return {**body, "tags": [tag for tag in _tags(body) if not tag.startswith(PREFIX)]}
+        return {**body, "tags": [tag for tag in _tags(body) if not tag.startswith(OWNER_PREFIX)]}
 
     name = {"binding": OWNER, "queue": DECLARED_BY}.get(kind)
     arguments = dict(body.get("arguments") or {})
@@ -82,7 +83,7 @@ def stating_value(binding: Body) -> str:
 
 def role_of(user: Body, owner: str) -> str:
     """Return the role in a user's mark, or "" if it is not the owner's."""
-    prefix = f"{PREFIX}{owner}:"
+    prefix = f"{OWNER_PREFIX}{owner}:"
     return next((tag[len(prefix) :] for tag in _tags(user) if tag.startswith(prefix)), "")
 
 
@@ -93,7 +94,7 @@ def _tags(user: Body) -> list[str]:
 
 def exchange_name(owner: str) -> str:
     """Return the name of the exchange that holds an owner's claims."""
-    return f"{PREFIX}{owner}"
+    return f"{OWNER_PREFIX}{owner}"
 
 
 def owner_exchange(vhost: str, owner: str) -> Body:
@@ -113,7 +114,7 @@ def is_claim(body: Body) -> bool:
     """Return whether an object is a claim."""
     if body.get("destination_type") != "queue":
         return False
-    return body["routing_key"] in (HOLDER, SUCCESSOR) and body["source"].startswith(PREFIX)
+    return body["routing_key"] in (HOLDER, SUCCESSOR) and body["source"].startswith(OWNER_PREFIX)
 
 
 def queue_policy(queue: Key, owner: str) -> Key:
@@ -127,22 +128,13 @@ def delay_policy(queue: Key, owner: str) -> Key:
 
 
 def shield(queue: Key) -> Key:
-    """Return the key of a queue's shield. Unlike `queue_policy`, it is no mark of ownership."""
-    return Key("policy", queue.vhost, f"{SHIELD}{queue.name}")
-
-
-def is_shield(key: Key) -> bool:
-    """Return whether an object is the shield of a queue."""
-    return key.kind == "policy" and key.name.startswith(SHIELD)
+    """Return the key of a queue's shield."""
+    return Key("policy", queue.vhost, f"{BROKER_OWNER}:{SHIELD}{queue.name}")
 
 
 def only_protects(key: Key) -> bool:
-    """Return whether one of a release's objects is a shield, or a policy for delay queues.
-
-    Such a policy is there only to keep the entries of `policies` away from queues.
-    """
-    is_for_delay_queues = key.name.partition(":")[2].startswith(DELAY_POLICY)
-    return is_shield(key) or (key.kind == "policy" and is_for_delay_queues)
+    """Return whether an object is a release's policy for delay queues, or a shield."""
+    return key.kind == "policy" and key.name.partition(":")[2].startswith((DELAY_POLICY, SHIELD))
 
 
 def split_queue_policy(policy: Key) -> tuple[Key, str]:
@@ -172,7 +164,7 @@ def find_claimants(objects: Definitions, rank: str = HOLDER) -> dict[Key, list[s
     for key, binding in of_kind(objects, "binding"):
         if is_claim(binding) and binding["routing_key"] == rank:
             queue = Key("queue", key.vhost, binding["destination"])
-            claimants[queue].append(binding["source"].removeprefix(PREFIX))
+            claimants[queue].append(binding["source"].removeprefix(OWNER_PREFIX))
 
     for queue, names in claimants.items():
         creator = creator_of(objects.get(queue, {}))

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from admin.common.definitions import APPLY_TO, Body, Key, escape
+from admin.common.definitions import APPLY_TO, Body, Key, binding_from_values, escape
 
 DELAY_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}
 """How long a message waits in a delay queue, by the suffix of that queue's name."""
@@ -80,7 +80,7 @@ def build_topology(values: Body) -> dict[str, list[Body]]:
         "vhosts": [{"name": name} for name in values["vhosts"]],
         "exchanges": [_exchange(exchange) for exchange in exchanges],
         "queues": [_queue(queue) for queue in queues],
-        "bindings": [_binding(binding) for binding in bindings],
+        "bindings": [binding_from_values(binding) for binding in bindings],
         "policies": policies + [_policy(policy) for policy in values["policies"]],
     }
 
@@ -300,20 +300,9 @@ def _exchange(exchange: Body) -> Body:
     }
 
 
-def _binding(binding: Body) -> Body:
-    return {
-        "vhost": binding["vhost"],
-        "source": binding["source"],
-        "destination": binding["destination"],
-        "destination_type": binding["kind"],
-        "routing_key": binding.get("routingKey", ""),
-        "arguments": binding.get("arguments", {}),
-    }
-
-
 def _policy(policy: Body) -> Body:
-    # RabbitMQ breaks ties arbitrarily. Shift a priority of 0 or less down by one, so that such a
-    # policy always loses to a queue's own.
+    # RabbitMQ breaks ties arbitrarily. Shift a priority of 0 or less down by one, so that such an
+    # entry always loses to a policy that is imported or made by hand with the default priority.
     priority = policy.get("priority", 0)
     if priority <= 0:
         priority -= 1

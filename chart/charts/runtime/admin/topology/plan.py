@@ -21,8 +21,9 @@ from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
 from admin.topology.actual import Actual
 from admin.topology.claims import KeptBinding, resolve_ownership
+from admin.topology.competitors import competitor_findings
 from admin.topology.desired import Desired
-from admin.topology.entries import Entries
+from admin.topology.entries import QueuePolicies
 from admin.topology.leftovers import find_retained
 from admin.topology.policies import policy_to_store, stored_names
 
@@ -40,8 +41,12 @@ ADD_ORDER = (
     # A policy needs the routes that it names, and a queue needs its policy before any message.
     "policy's binding",
     "policy",
+    # Only the plan that creates an adopted queue's policy knows which manual policy it replaces.
+    "superseded policy",
     # An entry of `policies` follows the queues' own policies, which must outrank it from the start.
     "entry",
+    # Any other change to a queue's policy follows the entries, whose keys that policy copies.
+    "policy update",
     # RabbitMQ matches every queue again for each new policy, and most queues are delay queues.
     "delay queue",
     "binding",
@@ -122,8 +127,9 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     """
     owned = resolve_ownership(desired, actual)
     wanted = {**owned.objects, **find_retained(owned.objects, actual, desired.owner)}
-    entries = Entries(wanted, desired, actual)
-    wanted.update(entries.queue_policies())
+    policies = QueuePolicies(wanted, desired, actual)
+    competitors = competitor_findings(policies, owned, desired)
+    wanted = wanted | dict(policies.build())
     wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
     obsolete = [
         key
@@ -151,11 +157,13 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     obsolete = [key for key in obsolete if key not in owned.unstated]
     own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
     additions = [*_additions(targets | own_permissions, actual.objects), *disownings]
-    deletions = list(_deletions([*obsolete, *owned.superseded], actual))
+    additions += _deletions(owned.superseded, actual)
+    deletions = list(_deletions(obsolete, actual))
 
     policy_exchanges = set(_policy_exchanges(wanted))
     steps = {queue: "delay queue" for group in desired.queue_groups for queue in group.delay_queues}
     steps |= dict.fromkeys(desired.entries, "entry")
+    steps |= dict.fromkeys(owned.superseded, "superseded policy")
     additions.sort(key=lambda change: _add_rank(change, policy_exchanges, steps))
     # These come first, since only the binding's mark shows that such an exchange is the release's.
     unrouted = [Change("delete", key, old=actual.objects[key]) for key in owned.unrouted]
@@ -170,7 +178,7 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
         differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=owned.conflicts,
-        notices=[*owned.notices, *entries.findings()],
+        notices=[*owned.notices, *competitors],
         queues=sorted(queues),
     )
 
@@ -233,6 +241,8 @@ def _add_rank(change: Change, policy_exchanges: set[Key], steps: Mapping[Key, st
         return ADD_ORDER.index("policy's binding")
     if kind == "permission" and name == RECONCILER_USER:
         return ADD_ORDER.index("reconciler permission")
+    if kind == "policy" and change.old and change.new["priority"] <= change.old["priority"]:
+        return ADD_ORDER.index("policy update")
     if kind == "import":
         return ADD_ORDER.index(f"import {name}")
     return ADD_ORDER.index(kind)

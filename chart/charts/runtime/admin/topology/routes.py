@@ -4,6 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 
+from admin.common.dead_letters import Route
 from admin.common.definitions import Body
 
 TOPIC_WILDCARDS = {"*": r"\.[^.]*", "#": r"(\.[^.]*)*"}
@@ -24,8 +25,15 @@ class Routes:
         for row in bindings:
             self.bindings[row["vhost"], row["source"]].append(row)
 
-    def find_queues(self, vhost: str, exchange: str, key: str | None) -> set[str]:
-        """Return the queues that a message may reach. A key of None stands for any key."""
+    def find_targets(self, vhost: str, route: Route | None) -> set[str]:
+        """Return the queues that dead letters may reach."""
+        if route is None:
+            return set()
+
+        exchange, key = route
+        if not exchange and key:  # An export omits the bindings of the default exchange.
+            return {key}
+
         queues: set[str] = set()
         pending, visited = {exchange}, set()
         while pending:

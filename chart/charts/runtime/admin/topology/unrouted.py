@@ -4,19 +4,15 @@ A worker rejects a message during an alarm if it finds that exchange, which is u
 the exchange must not exist without the route.
 """
 
-from admin.common.definitions import Body, Definitions, Key, is_usable, of_kind, queue_type
+from admin.common.dead_letters import find_route
+from admin.common.definitions import Definitions, Key, find_policy
 
 
 def find_dead_letter_exchange(queue: Key, objects: Definitions) -> str | None:
     """Return the exchange in a queue's arguments, or else in the policy that the queue obeys."""
-    body = objects[queue]
-    policies = (policy for _, policy in of_kind(objects, "policy"))
-    matching = [policy for policy in policies if is_usable(policy, queue, queue_type(body))]
-    obeyed: Body = max(matching, key=lambda policy: policy["priority"], default={"definition": {}})
-
-    by_policy = obeyed["definition"].get("dead-letter-exchange")
-    name: str | None = body["arguments"].get("x-dead-letter-exchange", by_policy)
-    return name
+    policy = find_policy(queue, objects[queue], objects)
+    route = find_route(objects[queue]["arguments"], objects[policy]["definition"] if policy else {})
+    return route.exchange if route else None
 
 
 def find_users(exchange: Key, objects: Definitions) -> set[Key]:
