@@ -30,10 +30,11 @@ NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
 # With dead letters off, the queue's policy contains only the TTL.
 AUDIT_QUEUE = "queues.audit.messageTtlSeconds=3,queues.audit.deadLetter.enabled=false"
 FIRST = f"users.app.password=one,{AUDIT_QUEUE}"
+FIRST_BINDING = r"queues.rows.bindings.amq\.topic={row.*}"
 POLICIES = "networkPolicy.enabled=true"
 BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
-# Prints the broker's users and policies. It uses the reconciler's API client, which needs far less
-# CPU time than rabbitmqctl.
+# Prints the broker's users, policies and bindings. It uses the reconciler's API client, which needs
+# far less CPU time than rabbitmqctl.
 READ_DEFINITIONS = """
 import json, os
 from admin.common.management import log_in
@@ -53,6 +54,7 @@ print(json.dumps({
         policy["name"].removeprefix("chart:").partition("|")[0]: policy["definition"]
         for policy in found["policies"]
     },
+    "bound": [each["destination"] for each in found["bindings"] if each["source"] == "amq.topic"],
 }))
 """
 
@@ -67,7 +69,7 @@ class UpgradeClient(ReleaseClient):
         return self.helm("upgrade", CHART, *usual, image, *words, f"--set={sets}", code=code)
 
     def broker(self) -> Any:
-        """Return the broker's policies, and for each user the test passwords that match."""
+        """Return the policies, the bound queues, and for each user the passwords that match."""
         return json.loads(self.in_reconciler("-c", READ_DEFINITIONS)[1])
 
 
@@ -110,7 +112,8 @@ def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
         client.upgrade(f"users.app.password=two,queues.audit.messageTtlSeconds=null,{renamed}")
         second = client.revision()
         broker = client.broker()
-        assert (broker["users"]["app"], broker["policies"].get("audit")) == (["two"], None)
+        assert broker["users"]["app"] == ["two"]
+        assert broker["policies"]["audit"] == {"overflow": "reject-publish"}
         assert "orders" in broker["policies"]
 
         others = "users.crm.existingSecret=crm,users.app=null,broker.auth.workerUsername=courier"
@@ -158,9 +161,12 @@ def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_
 
     client.delete_pods(batches.wait_for_line(client, "at the gate"))
     changes = "users.app.password=two,queues.audit=null,workers.batch.logLevel=debug"
-    output = client.upgrade(changes, "-f", batch)
-    assert "policy chart:audit: deleted at" in output
-    assert client.broker()["users"]["app"] == ["two"]
+    client.upgrade(f"{changes},{FIRST_BINDING}", "-f", batch)
+    broker = client.broker()
+    assert (broker["users"]["app"], broker["bound"]) == (["two"], ["rows"])
+    assert "message-ttl" not in broker["policies"]["audit"]
+    refusal = client.upgrade("queues.rows.bindings=null", "-f", batch, code=1)
+    assert "set queues.rows.bindings to {}" in refusal
 
     replacement = batches.wait_for_line(client, "at the gate")
     client.kubectl("exec", replacement, "--container=batch", "--", "touch", batches.GATE)
@@ -169,6 +175,7 @@ def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_
     client.helm("rollback", "--wait", "--timeout=10m")
     broker = client.broker()
     assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
+    assert broker["bound"] == []
     assert batches.runs(client) == ["import-1"]
     code, output = client.in_reconciler("-m", "admin", "wait-empty", "rows", "--timeout=0")
     assert (code, "Messages may still be unhandled" in output) == (1, True), output

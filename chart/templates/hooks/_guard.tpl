@@ -9,6 +9,9 @@ Usage: root
 - name: guard
   events: pre-install,pre-upgrade
   command: [python3, -m, admin, admit]
+- name: rollback-guard
+  events: pre-rollback
+  command: [python3, -m, admin, rollback]
 {{- else }}
 {{- with include "rabbitmq-workers.guard.upgradeOptions" . }}
 - name: guard
@@ -101,11 +104,11 @@ Without `lookup`, an unset broker.replicas renders as 1, even if the release has
 {{- end -}}
 
 {{/*
-Prints the part of a desired.json that RabbitMQ fixes when it creates a queue or an exchange, as
-JSON. In charts/runtime/admin, common/fixed_settings.py reads it.
+Prints the bindings of a desired.json, and what RabbitMQ fixes when it creates a queue or an
+exchange, as JSON. In charts/runtime/admin/common, unbinding.py and fixed_settings.py read it.
 Usage: the text of desired.json
 */}}
-{{- define "rabbitmq-workers.guard.fixedSettings" -}}
+{{- define "rabbitmq-workers.guard.state" -}}
   {{- $fixed := dict "queues" list "exchanges" list -}}
   {{- range $section, $entries := pick (fromJson .) "queues" "exchanges" -}}
     {{- range $entries -}}
@@ -114,6 +117,7 @@ Usage: the text of desired.json
     {{- end -}}
   {{- end -}}
 {
+  "bindings": {{ include "rabbitmq-workers.state.lines" (fromJson .).bindings }},
   "exchanges": {{ include "rabbitmq-workers.state.lines" $fixed.exchanges }},
   "queues": {{ include "rabbitmq-workers.state.lines" $fixed.queues }}
 }

@@ -5,7 +5,7 @@ code, and it sees the old Secrets, which match the running brokers.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- $events := .facts.isShared | ternary "pre-install,pre-upgrade" "pre-upgrade,pre-rollback" -}}
+{{- $events := .facts.isShared | ternary "pre-install,pre-upgrade,pre-rollback" "pre-upgrade,pre-rollback" -}}
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
 
 {{- $guard := include "rabbitmq-workers.componentName" (dict "root" . "component" "guard") -}}
@@ -35,7 +35,7 @@ metadata:
 {{ include "rabbitmq-workers.state.data" . }}
 {{- else }}
 data:
-  desired.json: {{ include "rabbitmq-workers.guard.fixedSettings" .facts.state.desired | toYaml | indent 2 | trim }}
+  desired.json: {{ include "rabbitmq-workers.guard.state" .facts.state.desired | toYaml | indent 2 | trim }}
 {{- end }}
 
 {{- range include "rabbitmq-workers.guard.jobs" . | fromYamlArray }}

@@ -35,7 +35,7 @@ def jobs(release: Release, event: str) -> list[Manifest]:
         (OWN, "rollback", ["guard", "await"]),
         (SHARED, "install", ["code-check", "guard", "await"]),
         (SHARED, "upgrade", ["code-check", "guard", "await"]),
-        (SHARED, "rollback", ["await"]),
+        (SHARED, "rollback", ["guard", "await"]),
     ],
 )
 def test_each_action_runs_its_hooks_in_order(

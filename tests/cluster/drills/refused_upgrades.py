@@ -164,7 +164,7 @@ def test_existing_secrets_are_left_only_on_purpose(shop: Shop) -> None:
     print(f"{shop.sent} orders confirmed and booked")
 
 
-def test_forgotten_second_file_keeps_its_bindings_and_moved_ones_deliver_once(shop: Shop) -> None:
+def test_forgotten_second_file_is_refused_and_moved_ones_deliver_once(shop: Shop) -> None:
     def send_and_expect(**batches: int) -> None:
         shop.send_orders()
         expected = {queue: str(count * BATCH) for queue, count in batches.items()}
@@ -174,7 +174,7 @@ def test_forgotten_second_file_keeps_its_bindings_and_moved_ones_deliver_once(sh
     shop.deploy(f"{STOPPED} -f second.yaml")
     send_and_expect(hello=1, test=1)
 
-    output = shop.deploy(STOPPED)
+    output = shop.deploy(STOPPED, code=1)
     print(output)
     assert "set queues.test.bindings to {}" in output
     send_and_expect(hello=2, test=2)
@@ -183,12 +183,16 @@ def test_forgotten_second_file_keeps_its_bindings_and_moved_ones_deliver_once(sh
     send_and_expect(hello=2, moved=1, test=3)
 
     shop.user.run("helm rollback own 1 --wait")
-    send_and_expect(hello=3, moved=1, test=4)
+    send_and_expect(hello=3, moved=1, test=3)
 
+    shop.deploy(f"{STOPPED} -f second.yaml")
     renaming = section(read_page("guides/chart/queues.md"), "Rename a queue")
     (unbind,) = (code for code in inline_code(renaming) if code.startswith("--set"))
     shop.user.run(f"helm upgrade own ./chart --reset-then-reuse-values --wait {unbind}")
-    send_and_expect(hello=4, moved=1, test=4, orders=1)
+    send_and_expect(hello=4, moved=1, test=3, orders=1)
+
+    shop.user.run("helm rollback own --wait")
+    send_and_expect(hello=5, moved=1, test=4, orders=1)
 
 
 def test_make_up_goes_back_to_the_samples(

@@ -21,6 +21,8 @@ metadata:
 data:
   desired.json: |-
     {
+      "bindings": [
+      ],
       "exchanges": [
       ],
       "queues": [

@@ -19,6 +19,8 @@ metadata:
 data:
   desired.json: |-
     {
+      "bindings": [
+      ],
       "exchanges": [
       ],
       "queues": [

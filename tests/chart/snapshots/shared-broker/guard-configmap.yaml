@@ -4,7 +4,7 @@ metadata:
   name: release-name-rabbitmq-workers-guard
   annotations:
     argocd.argoproj.io/hook-delete-policy: HookFailed
-    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-weight: '-1'
   labels:

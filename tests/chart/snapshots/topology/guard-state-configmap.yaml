@@ -19,6 +19,12 @@ metadata:
 data:
   desired.json: |-
     {
+      "bindings": [
+        {"arguments":{},"destination":"returns","kind":"exchange","routingKey":"#","source":"events","vhost":"/"},
+        {"arguments":{"kind":"click","x-match":"any"},"destination":"clicks","kind":"queue","routingKey":"","source":"amq.headers","vhost":"/"},
+        {"arguments":{},"destination":"letters","kind":"queue","routingKey":"mails","source":"returns","vhost":"/"},
+        {"arguments":{},"destination":"orders","kind":"queue","routingKey":"order.*","source":"events","vhost":"/"}
+      ],
       "exchanges": [
         {"arguments":{"alternate-exchange":"returns"},"name":"events","type":"topic"},
         {"name":"returns"}

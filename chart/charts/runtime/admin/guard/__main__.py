@@ -19,6 +19,7 @@ from admin.common.findings import CREDENTIALS, PENDING_ROLLBACK, show, show_find
 from admin.common.fixed_settings import change_findings
 from admin.common.management import log_in, wait_for_network
 from admin.common.settings import Settings
+from admin.common.unbinding import mark_leaving_bindings
 from admin.guard.shrink import check_size_is_kept, removes_brokers, shrink
 from admin.guard.upgrade import REFUSAL, check_rollback, check_upgrade
 
@@ -71,7 +72,7 @@ def _explain_generated_credentials(paths: Sequence[str]) -> None:
 
 
 def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
-    """Check a rollback, and scale down if it has fewer brokers.
+    """Check a rollback, scale down if it has fewer brokers, and mark the bindings that it removes.
 
     Refuse only a proven downgrade or an unsafe scale-down, because a failed hook leaves the release
     in `pending-rollback`.
@@ -88,7 +89,9 @@ def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool
         if not is_safe:
             show("rollback guard: rollback refused, because it would remove brokers unchecked")
 
-    if not is_safe:
+    if is_safe:
+        mark_leaving_bindings(settings, is_external=False)
+    else:
         show(
             "Don't repeat this rollback with --no-hooks.",
             "If the release stays in pending-rollback, the helm command refuses upgrades.",
