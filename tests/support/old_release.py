@@ -4,14 +4,14 @@ import os
 import sys
 from pathlib import Path
 
-from chartproof import Chart
 from chartproof.shell import run
 from devcluster import REPOSITORY
 from devcluster.engine import Image
 from devcluster.engines import images
-from devcluster.engines.node.images import broker_image, offline_python_image
+from devcluster.engines.node.images import PYTHON, broker_image, offline_python_image
 from devcluster.host.debian import install_missing
 from devcluster.host.programs import Program
+from tests.support.default_images import default_image
 
 FORMAT_1 = "4b523091"
 """The commit of 0.5.0. To try another one, pass OLD=COMMIT to `make drills`."""
@@ -23,14 +23,14 @@ OLD_PYTHON = Program("python3", "python", "3.13.16")
 
 def old_python_image(old: Path, *requirements: str) -> Image:
     """Return a stand-in for the default Python image of the release in the folder `old`."""
-    reference = f"docker.io/library/python:{OLD_PYTHON.version}-slim"
-    return offline_python_image(reference, requirements, OLD_PYTHON, old / "chart")
+    reference = default_image("python", old / "chart")
+    python = OLD_PYTHON if OLD_PYTHON.version in reference else PYTHON
+    return offline_python_image(reference, requirements, python, old / "chart")
 
 
 def old_default_images(old: Path) -> list[Image]:
     """Return stand-ins for both default images of the release in the folder `old`."""
-    version = Chart.load(old / "chart").metadata["appVersion"]
-    return [broker_image(f"docker.io/library/rabbitmq:{version}-management"), old_python_image(old)]
+    return [broker_image(default_image("rabbitmq", old / "chart")), old_python_image(old)]
 
 
 def old_worker_image(old: Path) -> Image:
@@ -45,10 +45,11 @@ def old_worker_image(old: Path) -> Image:
     return image
 
 
-def check_out(folder: Path) -> Path:
+def check_out(folder: Path, commit: str = "") -> Path:
     """Clone the old release into a new folder, with its own programs in .venv/bin."""
+    commit = commit or os.environ.get("OLD", FORMAT_1)
     run(["git", "clone", "--quiet", "--no-checkout", REPOSITORY, folder])
-    run(["git", "-C", folder, "checkout", "--quiet", os.environ.get("OLD", FORMAT_1)])
+    run(["git", "-C", folder, "checkout", "--quiet", commit])
     run(["make", "-C", folder, ".venv/runtime", f"PYTHON={sys.executable}"])
     return folder
 
