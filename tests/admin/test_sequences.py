@@ -368,6 +368,8 @@ class Upgrades(RuleBasedStateMachine):
     def _expected_policies(self) -> Values:
         policies: Values = {name: {"expires": 5} for name in self.foreign["policies"]}
         policies |= {name: policy["definition"] for name, policy in self.values["policies"].items()}
+        for name in self.ever_consumed:
+            policies[f"amq.delay.{name}"] = {"overflow": "reject-publish"}
         for name in self.declared:
             policies[f"{name}.dead"] = {"delivery-limit": -1}
             policies[name] = self._limits_with_edits(name) | {

@@ -40,7 +40,7 @@ ENTRIES: st.SearchStrategy[Values] = st.one_of(
     ),
 )
 """Entries of the value `queues`. An empty one only asks for the queue to exist."""
-THEIR_POLICY = {"pattern": "^q", "priority": -5, "definition": {"max-length": 5000}}
+THEIR_POLICY = {"pattern": "^q", "priority": 999, "definition": {"max-length": 5000}}
 
 
 @dataclass

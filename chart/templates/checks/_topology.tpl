@@ -169,8 +169,8 @@ are those of `_keep_unstated_bindings` in admin/topology/claims.py.
 
   {{- with values $droppedLists | uniq | sortAlpha }}
     - the release has bindings that these values no longer mention. If a values file is missing, pass
-      all your values. To unbind, set {{ join ", " . }} to {} for one upgrade, in a values file or
-      with --set-json
+      all your values. To unbind, keep the rest of each entry, and set {{ join ", " . }} to {} for
+      one upgrade, in a values file or with --set-json
   {{- end }}
 {{- end -}}
 

@@ -397,6 +397,31 @@ def test_queue_keeps_its_limit_beside_a_clients_retry_queue(deployment, values):
     assert send(deployment, "orders") == deployment.depth("orders") < 20
 
 
+def test_clients_route_leaves_a_stream_its_limits_and_a_queue_without_a_route_a_warning(deployment):
+    arguments = {"x-dead-letter-exchange": "amq.topic"}
+    deployment.send("PUT", "queues", "/", "retry", durable=True, arguments=arguments)
+    bound = {"bindings": {"amq.topic": ["#"]}}
+    queues = {"log": bound | {"type": "stream"}, "mails": bound | OFF, "sms": {}}
+    policies = {"a": entry("^log", {"max-age": "7D"}), "b": entry("^(mails|sms)$", CAP)}
+
+    (warning,) = deployment.upgrade({"queues": queues, "policies": policies})
+
+    assert deployment.policy("log") == {"max-age": "7D"}
+    assert warning.message == "its max-length doesn't apply to mails"
+
+
+@pytest.mark.parametrize(("limit", "kept"), [(-1, -1), (3, None)])
+def test_entry_can_only_turn_off_the_delivery_limit_of_a_dead_letter_target(
+    deployment, limit, kept
+):
+    queues = {"orders": {"deadLetter": {"queue": "failed"}}, "failed": OFF}
+    policies = {"a": entry("^(orders|failed)$", {"delivery-limit": limit})}
+
+    deployment.upgrade({"queues": queues, "policies": policies})
+
+    assert deployment.policy("failed").get("delivery-limit") == kept
+
+
 def test_refused_entry_fails_the_upgrade_and_the_queues_get_their_own_settings(deployment):
     deployment.upgrade(ORDERS)
     queues = {"orders": {"maxLength": 7}, "new": {"bindings": {"amq.topic": ["#"]}}}

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from admin.common.findings import REFUSED
+from admin.common.findings import IGNORED, REFUSED
 from admin.topology.objects import delay_queue_names
 from tests.admin.policies import (
     OFF,
@@ -104,6 +104,26 @@ def test_policy_at_1000_fails_an_upgrade_but_holds_back_no_change(deployment):
 
     deployment.send("PUT", "policies", "/", "incident", **entry("^orders", CAP, 999))
     deployment.upgrade(ORDERS)
+
+
+def test_pattern_that_only_rabbitmq_can_read_gets_a_warning_and_fails_no_upgrade(deployment):
+    deployment.send("PUT", "policies", "/", "tenants", **entry("^t[[:digit:]]+$", CAP, 1000))
+
+    (warning,) = deployment.upgrade(ORDERS)
+
+    assert (warning.code, "can't tell" in warning.message) == (IGNORED, True)
+
+
+@pytest.mark.parametrize(("priority", "age"), [(0, "9D"), (1000, None)])
+def test_adopted_queue_without_settings_replaces_only_a_policy_that_would_displace_its_own(
+    deployment, priority, age
+):
+    deployment.send("PUT", "queues", "/", "log", durable=True, arguments={"x-queue-type": "stream"})
+    deployment.send("PUT", "policies", "/", "log", **entry("^log$", {"max-age": "9D"}, priority))
+
+    assert deployment.upgrade({"queues": {"log": {"type": "stream", "adopt": True}}}) == []
+
+    assert deployment.policy("log").get("max-age") == age
 
 
 def test_adopted_queue_takes_over_the_policies_of_its_dead_letter_and_delay_queues(deployment):

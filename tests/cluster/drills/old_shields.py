@@ -22,7 +22,7 @@ users:
     tags: [policymaker]
     permissions: {/: {configure: .*, write: .*, read: .*}}
 policies:
-  stale: {pattern: .*, priority: 100, definition: {message-ttl: 86400000, expires: 86400000}}
+  stale: {pattern: .*, priority: 200, definition: {message-ttl: 86400000, expires: 86400000}}
   retention: {pattern: \.dead$, priority: 1, definition: {max-length: 5}}
 """
 """Without a shield, `stale` takes a service's route away. It also keeps `retention` asleep."""
@@ -71,8 +71,8 @@ def user(cluster, tmp_path):
 
 def test_platform_upgrades_after_its_service_and_no_failing_message_is_lost(user):
     def deploy(release, chart, code=0):
-        values = f"-f {release}.yaml --wait --timeout 10m"
-        return user.run(f"helm upgrade --install {release} {chart} {values}", code)
+        options = f"-f {release}.yaml --wait --timeout 10m"
+        return user.run(f"helm upgrade --install {release} {chart} {options}", code)
 
     def run_client(words):
         with port_forward(user):
@@ -92,8 +92,9 @@ def test_platform_upgrades_after_its_service_and_no_failing_message_is_lost(user
     user.target.cluster.load(old_default_images(check_out(user.folder / "old", FORMAT_3)))
     for name, text in {"own.yaml": PLATFORM, "shop.yaml": SERVICE, "client.py": CLIENT}.items():
         (user.folder / name).write_text(text)
-    deploy("own", "old/chart")
+    deploy("own", "old/chart --set policies.stale.priority=2")  # Otherwise 0.7.0 refuses shop.
     deploy("shop", "old/chart")
+    deploy("own", "old/chart")
     wait_for(lambda: "amq.shield" in list_queues("policy")["invoices"])
     run_client(f"send {MESSAGES}")
     wait_for_more_failures()
@@ -106,8 +107,8 @@ def test_platform_upgrades_after_its_service_and_no_failing_message_is_lost(user
     wait_for_more_failures()
     assert not [name for name in list_queues("policy").values() if "shield" in name]
 
-    user.run("helm rollback own 1 --wait --timeout 10m")
-    user.run("helm rollback shop 1 --wait --timeout 10m")
+    user.run("helm rollback own 2 --wait --timeout 10m")
+    deploy("shop", "old/chart --set externalBroker.management.policyPriority=1000")
     wait_for_more_failures()
 
     found = run_client("count")

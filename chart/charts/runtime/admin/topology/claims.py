@@ -300,16 +300,16 @@ class _OwnershipResolver:
         Do this only in the pass that creates our policy: `adopt: true` can stay in the values, and
         a policy that an operator adds later must be kept.
         """
-        own = marks.queue_policy(queue, self._owner)
-        if queue in group.delay_queues:
-            own = marks.delay_policy(queue, self._owner)
-        elif own not in self._state.objects:
-            return  # A queue without settings keeps the keys of that policy.
+        is_delay_queue = queue in group.delay_queues
+        own = (marks.delay_policy if is_delay_queue else marks.queue_policy)(queue, self._owner)
+        manual = self._actual.objects.get(queue._replace(kind="policy"), {})
+        if own in self._actual.objects or manual.get("pattern") != f"^{escape(queue.name)}$":
+            return
 
-        manual = queue._replace(kind="policy")
-        pattern = self._actual.objects.get(manual, {}).get("pattern")
-        if own not in self._actual.objects and pattern == f"^{escape(queue.name)}$":
-            self._state.superseded.append(manual)
+        # A queue without settings keeps the keys of a lower policy.
+        is_lower = manual["priority"] < self._desired.policy_priority
+        if is_delay_queue or own in self._state.objects or not is_lower:
+            self._state.superseded.append(queue._replace(kind="policy"))
 
     def _find_queues_that_others_need(self) -> None:
         """Find the owned queues that aren't leftovers, even if our values don't list them.

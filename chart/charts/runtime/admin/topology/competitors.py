@@ -3,13 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator
 
-from admin.common.definitions import (
-    BROKER_OWNER,
-    Key,
-    is_usable,
-    queue_type,
-    try_match,
-)
+from admin.common.definitions import BROKER_OWNER, Key, is_usable, queue_type, try_match
 from admin.common.findings import IGNORED, REFUSED, Finding, list_briefly
 from admin.topology.claims import OwnedState
 from admin.topology.desired import Desired
@@ -35,7 +29,8 @@ def competitor_findings(
     policies: QueuePolicies, owned: OwnedState, desired: Desired
 ) -> Iterator[Finding]:
     """Yield at most one finding for each entry of `policies`, and for each foreign policy."""
-    lowest = 0 if desired.owner == BROKER_OWNER else EXTERNAL_WARNING_PRIORITY
+    is_external = desired.owner != BROKER_OWNER
+    lowest = min(EXTERNAL_WARNING_PRIORITY, desired.policy_priority) if is_external else 0
 
     for key, policy in (policies.entries | policies.foreign).items():
         queues = [
@@ -43,14 +38,26 @@ def competitor_findings(
             for queue, body in policies.queues.items()
             if queue in owned.objects and is_usable(policy, queue, queue_type(body))
         ]
-        if key in policies.entries:
-            yield from _check_entry(key, queues, policies)
-        elif not queues or key in owned.superseded:
+        is_entry = key in policies.entries
+        if not queues or key in owned.superseded or not (is_entry or policy["priority"] >= lowest):
             continue
+
+        if any(try_match(policy["pattern"], queue.name) is None for queue in queues):
+            yield _unreadable_finding(key, is_entry)
+        elif is_entry:
+            yield from _check_entry(key, queues, policies)
         elif policy["priority"] >= desired.policy_priority:
             yield _rival_finding(key, queues, desired)
-        elif policy["priority"] >= lowest:
+        else:
             yield from _check_foreign(key, queues, policies)
+
+
+def _unreadable_finding(key: Key, is_entry: bool) -> Finding:
+    message = "the chart can't tell whether its pattern matches the chart's queues"
+    step = "Write a pattern that Python can read too, such as [0-9] for [[:digit:]]."
+    if is_entry:
+        return Finding("error", REFUSED, str(key), message, step)
+    return Finding("warning", IGNORED, str(key), message, step)
 
 
 def _rival_finding(key: Key, queues: list[Key], desired: Desired) -> Finding:
@@ -69,13 +76,7 @@ def _check_foreign(key: Key, queues: list[Key], policies: QueuePolicies) -> Iter
 
 
 def _check_entry(key: Key, queues: list[Key], policies: QueuePolicies) -> Iterator[Finding]:
-    entry = policies.entries[key]
-    if any(try_match(entry["pattern"], queue.name) is None for queue in queues):
-        message = "the chart can't tell whether its pattern matches the chart's queues"
-        step = "Write a pattern that Python can read too, such as [0-9] for [[:digit:]]."
-        yield Finding("error", REFUSED, str(key), message, step)
-        return
-    if entry["priority"] <= 0:  # It is meant for the clients' queues.
+    if policies.entries[key]["priority"] <= 0:  # It is meant for the clients' queues.
         return
 
     holders = list(filter(policies.holds_dead_letters, queues))
@@ -89,20 +90,19 @@ def _check_entry(key: Key, queues: list[Key], policies: QueuePolicies) -> Iterat
             return
 
     # It is usual that a broad entry leaves dead letters alone.
-    is_broad = holders != queues and not is_for_dead_letters
     concerned = [queue for queue in queues if policies.find_source(queue) == key]
-    if is_broad:
-        concerned = [queue for queue in concerned if queue not in holders]
+    if holders != queues and not is_for_dead_letters:
+        alone = set(filter(policies.is_stated_target, holders))
+        concerned = [queue for queue in concerned if queue not in alone]
 
     ignored = _find_ignored(key, concerned, policies)
     if not ignored:
         return
 
-    values = sorted({VALUES[name] for name in ignored if name in VALUES})
-    step = "Narrow its pattern to your clients' queues, or give it the priority 0."
-    if not (is_broad or is_for_dead_letters):
-        step = f"Dead letters take only an entry whose pattern ends in {FOR_DEAD_LETTERS}."
-    if values:
+    step = "Remove those keys, and give the clients' queues that need them an entry of their own."
+    if not is_for_dead_letters and any(queue in holders for queue in concerned):
+        step = f"Only a pattern that ends in {FOR_DEAD_LETTERS} reaches a dead-letter target."
+    if values := sorted({VALUES[name] for name in ignored if name in VALUES}):
         step = f"To change the queues, set {', '.join(values)} under `queues`. {step}"
     yield Finding("warning", IGNORED, str(key), _describe_ignored(ignored), step)
 

@@ -25,7 +25,7 @@ from admin.common.definitions import (
 from admin.topology import marks
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
-from admin.topology.objects import DELAY_SECONDS, delay_target, policy_for_queue
+from admin.topology.objects import DELAY_SECONDS, NO_LIMIT, delay_target, policy_for_queue
 from admin.topology.routes import Routes
 
 FOR_DEAD_LETTERS = r"\.dead$"
@@ -90,13 +90,10 @@ class QueuePolicies:
 
         is_aimed = self.is_for_dead_letters(source) and source == self.find_highest(queue)
         if self.holds_dead_letters(queue) and not is_aimed:
-            # This may be a work queue behind a retry queue, so don't take its only route away.
-            keeps_route = self._passes_on(queue) and not queue.name.endswith(".dead")
-            added = {name: added[name] for name in ROUTE_KEYS if keeps_route and name in added}
+            added = self._protective_keys(queue, added)
 
         # A full dead-letter target that refused messages would hold up its sources.
-        is_target = queue.name.endswith(".dead") or queue in self._stated_targets
-        if is_target or source in self.foreign:
+        if self.is_stated_target(queue) or source in self.foreign:
             return added | own
         return _refuse_when_full(added | own, body)
 
@@ -121,18 +118,21 @@ class QueuePolicies:
         is_listed = queue in self._listed or self._own_settings(queue) is not None
         return bool(delay_target(queue.name)) and not is_listed
 
+    def is_stated_target(self, queue: Key) -> bool:
+        """Return whether a queue is named NAME.dead, or a release sends dead letters there."""
+        return queue.name.endswith(".dead") or queue in self._stated_targets
+
     def holds_dead_letters(self, queue: Key) -> bool:
         """Return whether a queue is named NAME.dead, or a dead-letter route leads to it.
 
         A retry queue's route leads to a work queue, which passes its own dead letters on.
         """
-        if queue.name.endswith(".dead"):
-            return True
-        if queue not in self._stated_targets:
-            return queue in self._targets and not self._passes_on(queue)
+        if not self.is_stated_target(queue):
+            is_stream = queue_type(self.queues[queue]) == "stream"
+            return queue in self._targets and not (is_stream or self._passes_on(queue))
 
         is_consumed = queue in self._listed and self._listed[queue].is_consumed
-        return not (is_consumed and self._passes_on(queue))
+        return queue.name.endswith(".dead") or not (is_consumed and self._passes_on(queue))
 
     def is_for_dead_letters(self, policy: Key | None) -> bool:
         """Return whether a policy is an entry that may reach dead letters."""
@@ -159,6 +159,16 @@ class QueuePolicies:
         if queue_type(body) == "quorum" and definition.get("overflow") == "reject-publish-dlx":
             excluded.add("overflow")
         return {name: value for name, value in definition.items() if name not in excluded}
+
+    def _protective_keys(self, queue: Key, added: Definition) -> Definition:
+        """Return the keys without which a queue would drop messages. NAME.dead has its own."""
+        if queue.name.endswith(".dead"):
+            return {}
+
+        names = [*ROUTE_KEYS] if self._passes_on(queue) else []
+        if added.get("delivery-limit") == NO_LIMIT:
+            names.append("delivery-limit")
+        return {name: added[name] for name in names if name in added}
 
     def _passes_on(self, queue: Key) -> bool:
         """Return whether the dead letters of a work queue would reach another queue."""
