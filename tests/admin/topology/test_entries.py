@@ -168,7 +168,7 @@ def test_shadowed_entry_for_dead_letters_stays_asleep_and_says_so(deployment, is
     assert deployment.policy("orders.dead") == {"delivery-limit": -1}
     assert deployment.depth("orders.dead") == 20
     (warning,) = (finding for finding in findings if finding.subject == "policy chart:a")
-    assert "broad" in warning.next_step
+    assert "broad outranks it" in warning.message
 
     deployment.upgrade(ORDERS | {"policies": others | {"a": entry(DEAD, CAP, 3)}})
     wait_until(lambda: deployment.depth("orders.dead") < 20)

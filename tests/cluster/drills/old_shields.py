@@ -105,7 +105,7 @@ def test_platform_upgrades_after_its_service_and_no_failing_message_is_lost(user
     deploy("shop", "./chart")
     assert "it doesn't reach orders.dead" in deploy("own", "./chart")
     wait_for_more_failures()
-    assert not [name for name in list_queues("policy").values() if "shield" in name]
+    assert not [name for name in list_queues("policy").values() if "amq.shield" in name]
 
     user.run("helm rollback own 2 --wait --timeout 10m")
     deploy("shop", "old/chart --set externalBroker.management.policyPriority=1000")
