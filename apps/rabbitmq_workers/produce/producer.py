@@ -8,7 +8,7 @@ from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.errors import UnroutableError
+from rabbitmq_workers.errors import UnconfirmedError, UnroutableError
 from rabbitmq_workers.produce.progress import Progress
 from rabbitmq_workers.produce.reader import SourceReader
 from rabbitmq_workers.produce.source import CheckedSource
@@ -60,6 +60,11 @@ class Producer(PublishingListener):
             self._session.close()
         elif not self.blocked:
             self._enforce_confirm_timeout(self._session, now)
+
+    def give_up(self) -> None:
+        """End the reader's wait for confirms. Call this after the last session."""
+        while self._publisher.waiting:
+            self._publisher.waiting.popleft().confirm.answer(UnconfirmedError(self.stall_reason))
 
     def _flush(self) -> None:
         if monotonic() >= self._held_until:

@@ -13,7 +13,7 @@ from typing import Any
 from rabbitmq_workers.amqp.encoding import BodyTypeError, Draft, finish_message
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import TICK
-from rabbitmq_workers.errors import BadMessageError
+from rabbitmq_workers.errors import BadMessageError, UnconfirmedError
 from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.produce.async_source import Publish, run_async_source
@@ -41,6 +41,8 @@ class SourceReader:
         self.has_source_ended = False
         """True if the source has returned, and no shutdown can have made it return."""
         self.has_unsent = False
+        self.is_closing = False
+        """True once the source was stopped at a yield, so that only its cleanup is left."""
         self.list_confirmed_at = -inf
         """When the source last continued after a list that had messages."""
         self._source = source
@@ -88,7 +90,7 @@ class SourceReader:
         try:
             items = self._source()
             if isinstance(items, AsyncGenerator):
-                has_ended = run_async(items, self._publish_item)
+                has_ended = run_async(items, self._take)
             else:
                 has_ended = self._run_regular_source(items)
             self.has_source_ended = has_ended and not self._drain.requested
@@ -111,7 +113,11 @@ class SourceReader:
     def _run_regular_source(self, items: Generator[Body]) -> bool:
         """Publish and close a source. Returns True if it has reached its end."""
         with closing(items):
-            return all(self._publish_item(item) for item in items)
+            return all(self._take(item) for item in items)
+
+    def _take(self, item: Body) -> bool:
+        self.is_closing = not self._publish_item(item)
+        return not self.is_closing
 
     def _publish_item(self, item: Body) -> bool:
         """Publish what the source has yielded. Returns True if the source should resume."""
@@ -152,7 +158,10 @@ class SourceReader:
             self.limiter.spend(count, monotonic())
 
             due = messages[start : start + count]
-            self._publisher.publish_many(due, self._settings.queue, timeout=None)
+            try:
+                self._publisher.publish_many(due, self._settings.queue, timeout=None)
+            except UnconfirmedError:  # The producer has given up.
+                return
             self._confirmed += count
             start += count
 

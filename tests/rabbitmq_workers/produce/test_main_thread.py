@@ -47,7 +47,9 @@ def test_source_that_blocks_or_handles_signals_is_stopped_with_4(harness, source
 
     assert producer.exit_code() == 4
     assert producer.find("ended", exit="undrained", confirmed=1, source_ended=False)
-    assert producer.find("atexit")
+    is_stuck = source.startswith("runs_c_code")
+    assert bool(producer.find("source_stuck")) == is_stuck
+    assert bool(producer.find("atexit")) != is_stuck
 
 
 @pytest.mark.slow

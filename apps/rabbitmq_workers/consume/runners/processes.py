@@ -36,7 +36,13 @@ from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, 
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.health import START_SECONDS
-from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
+from rabbitmq_workers.runtime.shutdown import (
+    SIGNALS,
+    begin_shutdown,
+    guard_forks,
+    is_shutting_down,
+    keep_modules_until_exit,
+)
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import BUILT_IN_COLLECTORS
@@ -310,6 +316,7 @@ def serve(descriptor: int, inspection: int) -> None:
     with suppress(EOFError, OSError):
         child.run()
     child.close()
+    keep_modules_until_exit()
 
 
 class Child:
