@@ -91,6 +91,8 @@ Usage: dict "worker" SCOPE "name" NAME
   {{- $root := .worker.root -}}
   {{- $entry := dict -}}
   {{- if $root.facts.hasReconciler -}}
+    {{- /* The reconciler creates the queues for failed messages, even with `adopt: false`. */ -}}
+    {{- $_ := set $entry "MQ_HINT_DEAD_LETTERS" "provided" -}}
     {{- if dig .name "adopt" true $root.Values.queues -}}
       {{- $_ := set $entry "MQ_INSPECT_QUEUE" false -}}
       {{- with get $root.facts.queues .name -}}

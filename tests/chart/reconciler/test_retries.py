@@ -259,12 +259,12 @@ OFF = {"deadLetter": {"enabled": False}}
         (consuming({**OFF, "arguments": {"x-dead-letter-exchange": "amq.topic"}}), "policy"),
         (consuming(OFF), "off"),
         (consuming({}, queueDefaults=OFF), "off"),
-        (consuming({"adopt": False}, queueDefaults=OFF), None),
-        ({"consumer": {"queues": ["test.dead"]}}, None),
+        (consuming({"adopt": False}, queueDefaults=OFF), "provided"),
+        ({"consumer": {"queues": ["test.dead"]}}, "provided"),
         (EXTERNAL, None),
     ],
 )
-def test_consumer_gets_a_hint_about_dead_letters_only_for_a_queue_that_the_chart_manages(
+def test_consumer_gets_a_hint_about_dead_letters_only_in_a_release_with_a_reconciler(
     render: Render, values: Values, expected: str | None
 ) -> None:
     assert queue_settings(render(values), "consumer").get("MQ_HINT_DEAD_LETTERS") == expected

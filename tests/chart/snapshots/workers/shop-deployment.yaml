@@ -45,7 +45,7 @@ spec:
             - name: MQ_HANDLER
               value: shop:app
             - name: MQ_QUEUES
-              value: '{"invoices.dead":{"MQ_INSPECT_QUEUE":false,"MQ_RETRIES":-1},"ledger":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_SINGLE_ACTIVE_CONSUMER":true},"orders":{"MQ_BACKOFF":[1,30],"MQ_DEAD_LETTER_EXCHANGE":"amq.topic","MQ_DEAD_LETTER_ROUTING_KEY":"orders.failed","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices.dead":{"MQ_HINT_DEAD_LETTERS":"provided","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":-1},"ledger":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_SINGLE_ACTIVE_CONSUMER":true},"orders":{"MQ_BACKOFF":[1,30],"MQ_DEAD_LETTER_EXCHANGE":"amq.topic","MQ_DEAD_LETTER_ROUTING_KEY":"orders.failed","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -164,7 +164,7 @@ spec:
             - name: MQ_HANDLER
               value: shop:app
             - name: MQ_QUEUES
-              value: '{"invoices.dead":{"MQ_INSPECT_QUEUE":false,"MQ_RETRIES":-1},"ledger":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_SINGLE_ACTIVE_CONSUMER":true},"orders":{"MQ_BACKOFF":[1,30],"MQ_DEAD_LETTER_EXCHANGE":"amq.topic","MQ_DEAD_LETTER_ROUTING_KEY":"orders.failed","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
+              value: '{"invoices.dead":{"MQ_HINT_DEAD_LETTERS":"provided","MQ_INSPECT_QUEUE":false,"MQ_RETRIES":-1},"ledger":{"MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false,"MQ_SINGLE_ACTIVE_CONSUMER":true},"orders":{"MQ_BACKOFF":[1,30],"MQ_DEAD_LETTER_EXCHANGE":"amq.topic","MQ_DEAD_LETTER_ROUTING_KEY":"orders.failed","MQ_HINT_DEAD_LETTERS":"policy","MQ_INSPECT_QUEUE":false}}'
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
