@@ -115,18 +115,18 @@ class QueueOptions(ConsumerOptions, total=False):
     """The routing key of dead letters. Without an exchange, this is the queue that gets them."""
 
     dead_letters: Literal["worker", "broker", "off"]
-    """Who provides the place for dead letters. By default (worker), the worker declares QUEUE.dead
-    if the queue has no such place, and exits if it may not. With broker or off, the worker declares
-    nothing at its start, and rejects a message whose dead letter it can't publish. Use broker if a
-    policy gives the queue a dead-letter exchange, and off to drop the message."""
+    """Who moves dead letters. By default (worker), the worker publishes them, and refuses to start
+    if they have nowhere to go. With broker, it rejects them, for a queue that gets its dead-letter
+    exchange from a policy. With off, it drops a message whose dead letter it can't publish."""
 
     hint_dead_letters: Annotated[str, Field(default="")]
-    """What the chart has asked the broker for: policy if the queue dead-letters, or else off."""
+    """What the chart has asked the broker for: policy if the queue dead-letters, or else off. It is
+    provided if the reconciler adds only the queues for failed messages."""
 
     inspect_queue: Annotated[bool, Field(default=True)]
-    """If true, read the queue's arguments at the start, and make sure that failed messages have
-    somewhere to go. The broker logs this check as errors, so the chart turns the check off for the
-    queues that it manages."""
+    """If true, read the queue's arguments on each connection, and make sure that failed messages
+    have somewhere to go. The broker logs this check as errors, so the chart turns the check off for
+    the queues that it manages."""
 
 
 def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:

@@ -346,6 +346,7 @@ def shop(tmp_path: Path, postgres: Postgres, broker: Broker) -> Iterator[Shop]:
     broker.add_vhost(own.vhost)
     for name in ("orders", "mail", "imports", "reports", "reports.failures"):
         own.declare(name, x_queue_type="quorum")
+        own.declare(f"{name}.dead")
     with own.channel() as channel:
         channel.exchange_declare("reports.dead", "fanout", durable=True)
         channel.queue_bind("reports.failures", "reports.dead")
@@ -556,6 +557,7 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
 def test_flask_handlers_store_200_rows_from_two_busy_queues(shop: Shop, postgres: Postgres) -> None:
     File("web.py", FLASK_PROJECT).write(shop.folder)
     shop.broker.declare("refunds", x_queue_type="quorum")
+    shop.broker.declare("refunds.dead")
     for name in ("orders", "refunds"):
         shop.send(name, None, *({"id": each, "amount": 30} for each in range(100)))
 

@@ -31,7 +31,7 @@ def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
         terminal.expect("dead_lettered")
         assert [line for line in shown.splitlines() if line not in terminal.text] == []
         assert "retry=1 of 10" in terminal.text
-        assert "has declared" not in terminal.text, "its policy leads to orders.dead"
+        assert "nowhere to go" not in terminal.text
         (tmp_path / "shop.py").write_text(FIRST_SHOP.replace("450}", '450, "spoon": 120}'))
         terminal.expect("Reloading(.|\n)*connected")
         second.run_page(redriving)

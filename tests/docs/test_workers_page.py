@@ -179,6 +179,7 @@ def test_rpc_recipe_answers_both_kinds_of_client_and_retries_for_none_that_has_l
 ) -> None:
     check_page(section(read_page("guides/workers/publishing.md"), "Answer an RPC client"), tmp_path)
     shop_broker.declare("prices")
+    shop_broker.declare("prices.dead")
     settings = {"url": shop_broker.url(), "health_port": 0, "count": 4}
     replies: dict[object, bytes] = {}
 
@@ -220,7 +221,7 @@ def test_app_without_the_chart_records_the_cause_of_a_dead_letter(
         if name != "MQ_URL":
             monkeypatch.setenv(name, value)
 
-    assert check_page(page, tmp_path) == [0] * 5
+    assert check_page(page, tmp_path) == [0] * 6
 
 
 @pytest.mark.slow
@@ -229,6 +230,7 @@ def test_installed_workers_record_spans_under_opentelemetry(
     shop_broker: Broker, venv: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shop_broker.declare("orders", x_queue_type="quorum")
+    shop_broker.declare("orders.dead")
     with shop_broker.channel() as channel:
         channel.basic_publish("", "orders", b"Hello World 1!")  # The sample consumer runs.
     environment = {

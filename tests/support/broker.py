@@ -1,8 +1,10 @@
 """A real RabbitMQ for tests. It uses free loopback ports and cleans up after itself."""
 
 import json
+import os
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 from base64 import b64encode
@@ -22,6 +24,7 @@ from devcluster.host.broker import Installation, Node, install_from_conda_forge,
 from devcluster.host.forward import free_ports
 from devcluster.host.process_group import ProcessGroup
 from tests.support.certificates import Authority
+from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
 LOGIN = "guest"
 START_TIMEOUT_SECONDS = 180
@@ -255,6 +258,19 @@ class Broker:
         )
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
+
+    def shell(self, command: str) -> None:
+        """Run a shell command that finds `workers`, and a rabbitmqctl for this broker."""
+        path = os.pathsep.join([str(Path(sys.executable).parent), self._node.environment["PATH"]])
+        done = subprocess.run(
+            ["bash", "-o", "pipefail", "-c", command],
+            env=self._node.environment | {"PATH": path},
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=COMMAND_TIMEOUT_SECONDS,
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
 
     def close(self) -> None:
         """Stop the broker if it is running, and delete its data."""

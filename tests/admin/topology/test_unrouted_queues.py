@@ -1,9 +1,11 @@
 """The exchange NAME.dead proves to a worker that the broker keeps the queue's rejected messages."""
 
+import json
+
 import pytest
 
 from admin.common.findings import FOREIGN, REFUSED
-from tests.support.worker_process import WorkerProcess
+from tests.support import program
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -100,14 +102,11 @@ def test_default_route_that_a_clients_queue_lacks_is_refused(deployment):
     assert "queues.orders.adopt" in refusal.next_step
 
 
-def test_adopt_accepts_the_queues_that_a_worker_declared(deployment):
+def test_adopt_accepts_the_queues_of_the_command_that_a_worker_prints(deployment):
     declare_as_a_client(deployment)
-    variables = {"url": deployment.broker.url("operator", "operator"), "health_port": 0}
-    worker = WorkerProcess("run", variables | {"queue": "orders", "handler": "trial:nothing"})
-    try:
-        worker.wait_for("declared")
-    finally:
-        worker.end()
+    version = deployment.get("overview")["rabbitmq_version"]
+    printed = program.run("definitions", "--existing", "orders", "--rabbitmq", version)
+    deployment.send("POST", "definitions", **json.loads(printed.stdout))
 
     assert deployment.upgrade(with_adopt(True)) == []
     assert deployment.bindings("orders.dead") == {("orders.dead", "")}

@@ -43,7 +43,8 @@ def exported_metrics(paths: list[str]) -> LabelsByMetric:
     `paths` are the broker's endpoints to scrape.
     """
     with PrometheusBroker() as broker, ExitStack() as workers:
-        broker.declare(QUEUE, x_queue_type="quorum")
+        for name in (QUEUE, f"{QUEUE}.dead"):
+            broker.declare(name, x_queue_type="quorum")
         running = [_worker(broker, workers, command) for command in ("produce", "run")]
         producer, consumer = running
         consumer.until(lambda: _handled(consumer) > 0, "a handled message")

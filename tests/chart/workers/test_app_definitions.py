@@ -1,6 +1,7 @@
 """`workers definitions` prints what the chart declares, and RabbitMQ imports it."""
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -12,6 +13,7 @@ from chartproof import Chart, render
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.consume.definitions import app_definitions
+from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.errors import ConfigError
 from tests.support import program
 from tests.support.reconciler_pod import PAUSE, desired
@@ -60,11 +62,35 @@ def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[
         binding["arguments"].pop("x-app", None)
     printed = app_definitions(shop(), "/", version)
     if version >= (4, 3):  # Only the chart adds a pause for other programs' consumers.
-        (receipts,) = (policy for policy in printed["policies"] if policy["name"] == "receipts")
+        (receipts,) = (
+            policy for policy in printed["policies"] if policy["pattern"] == "^receipts$"
+        )
         receipts["definition"] |= PAUSE
 
-    for section, entries in printed.items():
-        assert comparable(entries) == comparable(declared[section])
+    for section in ("queues", "exchanges", "bindings"):
+        assert comparable(printed[section]) == comparable(declared[section])
+    assert settings(printed["policies"]) == settings(declared["policies"])
+
+
+def settings(policies: list[dict[str, Any]]) -> dict[str, Any]:
+    """Return what the work queues and dead-letter queues obey, if no other policy matches them."""
+    return {
+        policy["pattern"]: (policy["apply-to"], policy["definition"])
+        for policy in policies
+        if ".delay." not in policy["name"]
+    }
+
+
+def test_existing_queue_gets_only_protected_queues_for_its_failed_messages() -> None:
+    done = program.run("definitions", "--existing", "eu.orders")
+
+    printed = json.loads(done.stdout)
+    names = [*delay_queues("eu.orders"), "eu.orders.dead"]
+    assert list(printed) == ["queues", "policies"]
+    assert [queue["name"] for queue in printed["queues"]] == names
+    assert [(each["name"], each["pattern"], each["priority"]) for each in printed["policies"]] == [
+        (name, f"^{re.escape(name)}$", 1000) for name in names
+    ]
 
 
 @pytest.fixture
@@ -94,7 +120,8 @@ def test_rabbitmq_imports_the_definitions_twice_and_applies_every_policy(
         each["name"]: each["arguments"] for each in definitions["queues"]
     }
     for policy in definitions["policies"]:
-        assert queues[policy["name"]]["effective_policy_definition"] == policy["definition"]
+        queue = queues[policy["name"].removesuffix(".fallback")]
+        assert queue["effective_policy_definition"] == policy["definition"]
 
     url = broker.url(vhost=vhost)
     program.run("publish", "order.new", "x", "--exchange", "shop", MQ_URL=url)
@@ -107,6 +134,8 @@ def test_rabbitmq_imports_the_definitions_twice_and_applies_every_policy(
     ("words", "error"),
     [
         (["trial:reject"], "this command needs an App"),
+        ([], "is required"),
+        (["shop:app", "--existing", "orders"], "not allowed with"),
         (["shop:app", "--rabbitmq", "3.12"], "Give 3.13 or later"),
         (["shop:app", "--rabbitmq", "latest"], "Give 3.13 or later"),
     ],

@@ -9,6 +9,7 @@ from rabbitmq_workers import App, Message, Reject
 from rabbitmq_workers.testing import MemoryBroker
 from tests.support import program
 from tests.support.harness import WorkerHarness
+from tests.support.own_queue import companions, start_as_told
 from tests.support.waiting import wait_until
 
 
@@ -41,11 +42,11 @@ def test_dead_letter_that_fails_for_good_is_kept_with_its_cause(
 
 
 @pytest.mark.needs("broker")
-def test_worker_declares_only_the_delay_queues_of_a_dead_letter_queue(dead: WorkerHarness) -> None:
+def test_dead_letter_queue_needs_only_delay_queues(dead: WorkerHarness) -> None:
     dead.publish(b"reject")
-    consumer = dead.start("run", handler="scripted:handle")
+    start_as_told(dead)
 
-    assert dead.dead not in consumer.wait_for("declared")["detail"]
+    assert dead.dead not in companions(dead)
     wait_until(lambda: dead.delayed("10m") == 1)
 
 

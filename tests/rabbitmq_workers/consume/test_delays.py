@@ -72,6 +72,7 @@ def both_types(
         stack.callback(shop.end)
         for harness, kind in ((shop.first, "quorum"), (shop.second, "classic")):
             broker.declare(harness.queue, x_queue_type=kind)
+            broker.declare(harness.dead)
             harness.declare_delay_queues()
         yield shop
 

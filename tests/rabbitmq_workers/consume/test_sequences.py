@@ -92,9 +92,9 @@ class ConsumerMachine(RuleBasedStateMachine):
             self.variables |= {"single_active_consumer": True, "concurrency": 1}
             arguments["x_single_active_consumer"] = True
 
-        if is_own_queue:  # It has no route and no other queues, and RabbitMQ's default limit.
+        if is_own_queue:  # It has no route, and RabbitMQ's default limit.
             del arguments["x_delivery_limit"]
-            self.harness.end()
+            self.harness.broker.delete(self.harness.queue)
             self.harness.broker.declare(self.harness.queue, **arguments)
             self.survivable = NEAR_DEFAULT_LIMIT - 1
         else:

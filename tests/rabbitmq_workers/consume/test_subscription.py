@@ -49,6 +49,7 @@ def test_queue_that_is_not_durable_is_consumed_with_a_warning(
     harness = lenient_harness
     with harness.broker.channel() as channel:
         channel.queue_declare(harness.queue, durable=False)
+    harness.broker.declare(harness.dead)
     harness.produce(1)
 
     consumer = harness.start("run")

@@ -10,6 +10,7 @@ from tests.rabbitmq_workers.faults.flow import RATE, Flow
 from tests.support.broker import Broker
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
+from tests.support.own_queue import handled, start
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
@@ -75,7 +76,7 @@ def test_message_that_fails_during_an_alarm_is_rejected_only_on_proof_of_a_route
     left_alone, ordered, managed = (WorkerHarness(broker) for _ in range(3))
     for each in (left_alone, ordered):
         broker.declare(each.queue, x_queue_type="quorum")
-    broker.declare(left_alone.dead)
+        broker.declare(each.dead)
     managed.declare()
     with broker.channel() as channel:
         channel.exchange_declare(managed.dead, "fanout")
@@ -113,46 +114,29 @@ def test_message_that_fails_during_an_alarm_is_rejected_only_on_proof_of_a_route
         each.end()
 
 
-@pytest.mark.needs("rabbitmq-4.3")
-def test_cuts_and_kills_within_an_alarm_lose_no_failed_message(broker: Broker) -> None:
-    own, ordered = WorkerHarness(broker), WorkerHarness(broker)
+def test_cuts_within_a_disk_alarm_neither_freeze_the_worker_nor_lose_a_message(
+    broker: Broker,
+) -> None:
+    own = WorkerHarness(broker)
+    broker.declare(own.queue, x_queue_type="quorum")
+    broker.declare(own.dead)
+    own.declare_delay_queues()
     failing = {b"bad %d" % number for number in range(5)} | {b"reject"}
-    for each in (own, ordered):
-        broker.declare(each.queue, x_queue_type="quorum", x_delivery_limit=2)
-    own.publish(*failing, b"slow 3")
-    ordered.publish(b"reject")
+    backlog = {f"good {number}" for number in range(300)}
+    own.publish(*failing, b"slow 2", *map(str.encode, backlog))
 
     with closing(FaultProxy(broker.amqp_port)) as proxy:
-        common = {"handler": "scripted:handle", "url": proxy.url, "reconnect_wait": 0.05}
-        with alarm(broker):
-            worker = own.start("run", concurrency=2, **common)
-            workers = [worker, ordered.start("run", single_active_consumer=True, **common)]
-            worker.wait_for("started", body="slow 3")
-            workers[1].wait_for("finished")
-
-            proxy.cut()  # One cut doesn't stop the worker, which may have to end the alarm.
-            worker.until(lambda: len(worker.find("started", body="slow 3")) == 2, "the good one")
-            workers[1].until(lambda: len(workers[1].find("finished")) == 2, "the redelivery")
-
-            for cuts in range(2, 6):
+        broker.ctl("set_disk_free_limit", "1000000GB")
+        try:
+            wait_until(lambda: broker.ask("/api/health/checks/alarms")[0] == 503)
+            worker = start(own, url=proxy.url, reconnect_wait=0.05)
+            for cuts in (1, 2):
+                worker.until(lambda n=cuts: len(worker.find("started", body="slow 2")) >= n, "it")
                 proxy.cut()
-                for each in workers:
-                    each.until(lambda w=each, n=cuts: len(w.find("connected")) > n, "a session")
-            for each in workers:
-                each.until(lambda each=each: each.find("paused"), "a pause", 30)
-                assert each.ask("/readyz")[0] == 503
-
-            for _ in range(2):
-                worker.signal(signal.SIGKILL)
-                worker = own.start("run", **common)
-                worker.until(lambda worker=worker: worker.find("paused"), "a pause", 30)
-                wait_until(lambda: broker.depth(own.queue) >= len(failing))
+            wait_until(lambda: backlog <= set(handled(worker)))
+        finally:
+            broker.ctl("set_disk_free_limit", "50MB")
 
         dead: set[bytes] = set()
-        wait_until(lambda: dead.update(body for _, body in own.fetch(own.dead)) or dead >= failing)
-        wait_until(lambda: ordered.dead_letters)
-        for each in (worker, workers[1]):
-            each.until(lambda each=each: each.ask("/readyz")[0] == 200, "readiness")
-
-    for each in (own, ordered):
-        each.end()
+        wait_until(lambda: dead.update(body for _, body in own.fetch(own.dead)) or dead == failing)
+    own.end()

@@ -15,7 +15,7 @@ from pika.exceptions import ChannelClosedByBroker
 from pika.spec import NOT_FOUND, PRECONDITION_FAILED
 
 from rabbitmq_workers.amqp.link import Link
-from rabbitmq_workers.consume.definitions import Definitions, Entry
+from rabbitmq_workers.consume.definitions import FALLBACK_SUFFIX, Definitions, Entry
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
@@ -80,9 +80,9 @@ class Management:
 def declare(link: Link, api: Management | None, definitions: Definitions, state: Path) -> None:
     """Declare what is missing, and apply the app's changes since the last reload.
 
-    Importing the definitions would overwrite the policy of somebody else's queue, and keep a
-    binding that the app has dropped. So the folder `state` records the queues and bindings that
-    this command has created.
+    Importing the definitions would give somebody else's queue a policy, and keep a binding that
+    the app has dropped. So the folder `state` records the queues and bindings that this command has
+    created.
 
     Raises like Link, or ManagementError, or ConfigError if an exchange exists with other settings.
     """
@@ -95,7 +95,8 @@ def declare(link: Link, api: Management | None, definitions: Definitions, state:
 
     # Set policies first. If this run stopped after creating a queue, the next `workers dev` would
     # treat the queue as somebody else's, and never give it a policy.
-    _set_policies(api, [policy for policy in definitions["policies"] if policy["name"] in ours])
+    names = ours | {queue + FALLBACK_SUFFIX for queue in ours}
+    _set_policies(api, [policy for policy in definitions["policies"] if policy["name"] in names])
     for queue in missing:
         link.call(Channel.queue_declare, queue["name"], durable=True, arguments=queue["arguments"])
 
@@ -149,9 +150,9 @@ def _set_policies(api: Management | None, policies: list[Entry]) -> None:
             api.put(f"/api/policies/{vhost}/{name}", policy)
     elif policies:
         detail = (
-            "The new queues have no policy, because --management is missing. So the broker drops a"
-            " message that keeps crashing the worker. To add the policies, import the output of"
-            " `workers definitions` in the management UI."
+            "The new queues have no policy, because --management is missing. So the broker's other"
+            " policies apply to them, and a TTL would drop failed messages. To add the policies,"
+            " import the output of `workers definitions` in the management UI."
         )
         logs.event("no_policies", logging.WARNING, detail=detail)
 

@@ -256,12 +256,13 @@ def test_policies_follow_the_app_and_spare_a_queue_that_existed(
     (tmp_path / "shop.py").write_text(LATER.format(timeout=60))
     with dev(tmp_path, "--url", url, "--management", management) as terminal:
         terminal.expect("declared")
-        assert "consumer-timeout" not in policies()["orders"]
+        assert "consumer-timeout" not in policies()["orders.fallback"]
 
         (tmp_path / "shop.py").write_text(LATER.format(timeout=7200))
-        wait_until(lambda: "consumer-timeout" in policies()["orders"])
+        wait_until(lambda: "consumer-timeout" in policies()["orders.fallback"])
 
-    assert "theirs" not in policies()
+    assert not policies().keys() & {"theirs", "theirs.fallback"}
+    assert policies().keys() >= {"theirs.dead", "theirs.delay.5s"}
 
 
 def test_unreachable_management_api_leaves_no_queue_without_its_policy(
