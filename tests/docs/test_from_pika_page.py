@@ -1,5 +1,6 @@
 """The old and the new code of docs/guides/workers/from-pika.md work together on a real broker."""
 
+import copy
 import runpy
 import signal
 import subprocess
@@ -7,6 +8,7 @@ import sys
 import threading
 from contextlib import suppress
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 import yaml
@@ -18,8 +20,10 @@ from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.testing import MemoryBroker
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
+from tests.support.broker import Broker
 from tests.support.dev_terminal import declare_like_old_services, dev
 from tests.support.guide import File, check_page, read_files, read_page, section
+from tests.support.tools import installed
 from tests.support.waiting import wait_until
 
 PAGE = "guides/workers/from-pika.md"
@@ -55,6 +59,31 @@ def test_both_producers_reach_both_consumers_on_the_broker_of_workers_dev(
         assert check_page(commands, project) == [0, 0]
         assert run_old_consumer(project, lines=2) == ["booked order 1", "booked order 2"]
         terminal.end(signal.SIGINT, whole_group=True)
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_worker_handles_and_dead_letters_on_a_broker_with_only_the_old_queue(
+    project: Path, broker: Broker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    installed("curl", "curl")
+    shop = copy.copy(broker)
+    shop.vhost = uuid4().hex
+    broker.add_vhost(shop.vhost)
+    monkeypatch.setenv("MQ_URL", shop.url())
+    monkeypatch.setenv("IMPORT_URL", shop.import_url(shop.vhost))
+    monkeypatch.setenv("MQ_HEALTH_PORT", "0")
+
+    with subprocess.Popen([sys.executable, "old_consumer.py"], cwd=project) as consumer:
+        try:
+            wait_until(lambda: "placed" in shop.ask(f"/api/bindings/{shop.vhost}")[1])
+        finally:
+            consumer.kill()
+
+    commands = section(read_page(PAGE), "Run it on your own broker")
+    assert check_page(commands, project) == [0] * 5
+    assert (shop.depth("orders"), shop.depth("orders.dead")) == (0, 1)
+    broker.delete_vhost(shop.vhost)
 
 
 def run_old_consumer(project: Path, lines: int) -> list[str]:
