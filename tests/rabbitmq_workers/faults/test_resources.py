@@ -123,16 +123,19 @@ def test_cuts_within_a_disk_alarm_neither_freeze_the_worker_nor_lose_a_message(
     own.declare_delay_queues()
     failing = {b"bad %d" % number for number in range(5)} | {b"reject"}
     backlog = {f"good {number}" for number in range(300)}
-    own.publish(*failing, b"slow 2", *map(str.encode, backlog))
+    own.publish(*failing, *map(str.encode, backlog))
 
     with closing(FaultProxy(broker.amqp_port)) as proxy:
         broker.ctl("set_disk_free_limit", "1000000GB")
         try:
             wait_until(lambda: broker.ask("/api/health/checks/alarms")[0] == 503)
             worker = start(own, url=proxy.url, reconnect_wait=0.05)
-            for cuts in (1, 2):
-                worker.until(lambda n=cuts: len(worker.find("started", body="slow 2")) >= n, "it")
+            for calls in (1, 2):
+                worker.until(lambda n=calls: len(worker.find("started", body="reject")) >= n, "it")
                 proxy.cut()
+            worker.until(
+                lambda: len(worker.find("started", body="reject")) == 3, "a third call", 60
+            )
             wait_until(lambda: backlog <= set(handled(worker)))
         finally:
             broker.ctl("set_disk_free_limit", "50MB")
