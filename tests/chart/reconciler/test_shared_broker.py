@@ -30,7 +30,7 @@ def external(**settings: object) -> Values:
 def test_only_the_reconciler_and_its_hooks_get_the_management_login(render: Render) -> None:
     release = render(SHARED)
     holders = {name for name, pod in pod_specs(release) if "deployer" in str(pod)}
-    assert {name.split("-")[4] for name in holders} == {"reconciler", "guard", "doctor"}
+    assert {name.split("-")[4] for name in holders} == {"reconciler", "guard", "rollback", "doctor"}
 
 
 def test_two_releases_of_one_name_share_no_mark_and_no_test_queue(render: Render) -> None:
