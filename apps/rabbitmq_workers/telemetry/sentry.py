@@ -42,7 +42,9 @@ def reporting(name: str, error: BaseException | None, fields: Mapping[str, Any])
                 scope.set_tag(tag, fields[tag])
 
             if error is None:
-                sentry_sdk.capture_message(name, level="error")
+                # Without `threads`, the SDK would add the stack's variables after our masking.
+                event = {"message": name, "level": "error", "threads": {"values": []}}
+                sentry_sdk.capture_event(event)
             else:
                 sentry_sdk.capture_exception(error)
             scope.add_event_processor(lambda _event, _hint: None)

@@ -41,7 +41,8 @@ class Database:
 def connect(url, settings):
     raise ConnectionError(f"no answer from {url}")
 
-sentry_sdk.init("http://key@127.0.0.1:1/1", transport=Transport, auto_enabling_integrations=False)
+sentry_sdk.init("http://key@127.0.0.1:1/1", transport=Transport, auto_enabling_integrations=False,
+                attach_stacktrace=True)
 logging.getLogger(logs.NAME).addHandler(logging.NullHandler())
 
 shared = {"url": os.environ["DATABASE"], "database": Database(), "port": 5432}
@@ -53,6 +54,11 @@ try:
 except ConnectionError as error:
     logs.event("failed", logging.ERROR, error=error, queue="orders")
 assert shared["url"] == os.environ["DATABASE"]
+
+def give_up(body):
+    logs.event("given_up", logging.ERROR, queue="orders")
+
+give_up(json.dumps({"password": os.environ["WORD"]}).encode())
 """
 
 
@@ -63,7 +69,8 @@ def test_event_has_no_password_but_everything_else(version: int) -> None:
     output = subprocess.check_output([sys.executable, "-c", LEAK], env=environment, text=True)
 
     assert "hunter2" not in output
-    event = json.loads(output)
+    event, given_up = map(json.loads, output.splitlines())
+    assert (given_up["message"], given_up["tags"]) == ("given_up", {"queue": "orders"})
     [error] = event["exception"]["values"]
     assert error["value"] == "no answer from postgresql://shop:***@db/shop"
     assert error["stacktrace"]["frames"][-1]["vars"]["settings"]["smtp"]["host"] == "'mail'"
