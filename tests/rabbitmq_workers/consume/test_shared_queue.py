@@ -179,6 +179,35 @@ def test_retry_and_redrive_keep_the_handler_whatever_the_body_and_the_headers_su
     shop.run(USERS.replace("email: str", "email: str | None")).wait_for("created", user=1)
 
 
+@pytest.mark.parametrize("options", ["", "pool='processes'", "batch=2"])
+def test_retry_and_redrive_have_the_route_of_the_first_attempt(
+    shop: AppHarness, options: str
+) -> None:
+    source = f"""
+    app = App()
+
+    @app.consumer(FIRST, retries=1, backoff=0.05, {options})
+    def book(given: {"list[Message]" if "batch" in options else "Message"}) -> None:
+        for message in given if isinstance(given, list) else [given]:
+            say("seen", route=f"{{message.exchange}} {{message.routing_key}} {{message.id}}")
+            message.headers["x-redrives"]
+            say("booked", id=message.id)
+    """
+    shop.first.declare_delay_queues()
+    for event in ("paid", "cancelled"):
+        publish_event(shop, event, {}, message_id=event)
+
+    worker = shop.run(source)
+    for event in ("paid", "cancelled"):
+        worker.wait_for("dead_lettered", id=event)
+    program.run("dead", "redrive", shop.first.queue, MQ_URL=shop.first.broker.url())
+    for event in ("paid", "cancelled"):
+        worker.wait_for("booked", id=event)
+
+    routes = {line["route"] for line in worker.lines if line["event"] == "seen"}
+    assert routes == {f"amq.topic {shop.first.queue}.{it} {it}" for it in ("paid", "cancelled")}
+
+
 def test_message_sent_straight_to_the_queue_contradicts_no_key_nor_do_its_retry_and_redrive(
     shop: AppHarness,
 ) -> None:
