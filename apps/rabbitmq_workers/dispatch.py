@@ -78,7 +78,7 @@ class Handler:
     types: tuple[str, ...]
     """The message types from `type=`, or else from the annotation's classes. May be empty."""
     keys: Keys | None
-    synonyms: tuple[re.Pattern[str], ...]
+    synonyms: tuple[payloads.Synonym, ...]
     """The other types that the annotation's generic models may be published as."""
 
     def allows_type(self, kind: str | None) -> bool:
@@ -93,8 +93,7 @@ class Handler:
 
     def takes_synonym(self, message: Message) -> bool:
         """Return True if the message may be one of the handler's generic models."""
-        matches = (pattern.fullmatch(message.type or "") for pattern in self.synonyms)
-        return any(matches) and self.allows_key(message)
+        return any(each.matches(message) for each in self.synonyms) and self.allows_key(message)
 
     def __str__(self) -> str:
         return str(self.spec)

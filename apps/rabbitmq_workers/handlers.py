@@ -361,7 +361,10 @@ def resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any
     function = loader.find_definition(handler)
     names = {"Message": Message, **getattr(function, "__globals__", {})}
     try:
-        return type_hints.expand(type_hints.evaluate(parameter.annotation, names, function))
+        annotation = type_hints.evaluate(parameter.annotation, names, function)
+        if isinstance(annotation, TypeVar) and type_hints.read_unbound(annotation) is not Any:
+            annotation = type_hints.evaluate(type_hints.read_unbound(annotation), names, function)
+        return type_hints.expand(annotation)
     except Exception as error:
         written = loader.quote_annotation(handler, parameter.name)
         raise UndefinedNameError(

@@ -20,6 +20,9 @@ CARRIED_DELIVERY_COUNT = "x-carried-delivery-count"
 """The failed deliveries of a message before it was copied, which resets the broker's count."""
 REDRIVES = "x-redrives"
 """How often `workers dead redrive` has sent the message back."""
+HOLDS = "x-holds"
+"""The message types of what a generic model holds, with their bases, if its own type doesn't say:
+`["Refund"]` for `Envelope(data=refund)`."""
 AUDIT_ID = "x-audit-id"
 """Holds the sequential id that MQ_AUDIT needs, if MQ_SOURCE has set the message's id itself."""
 
@@ -74,6 +77,20 @@ def read_count(headers: Mapping[str, Any], name: str) -> int:
     """Return a header's count, or 0 if it is missing or invalid: publishers can set anything."""
     count = headers.get(name)
     return int(count) if isinstance(count, int) and 0 < count < 2**31 else 0
+
+
+def read_list(headers: Mapping[str, Any], name: str) -> list[Any]:
+    """Return a header if it is a list, or else an empty list."""
+    items = headers.get(name)
+    return items if isinstance(items, list) else []
+
+
+def drop_outdated(headers: Mapping[str, Any]) -> dict[str, Any]:
+    """Leave out the headers that describe the message from which a handler has forwarded them."""
+    outdated = [RETRIES, HOLDS]
+    if FAILED_QUEUE not in headers:  # A dead letter that is sent back needs its first route.
+        outdated += [ORIGINAL_EXCHANGE, ORIGINAL_ROUTING_KEY]
+    return {name: value for name, value in headers.items() if name not in outdated}
 
 
 def read_text(headers: Mapping[str, Any], name: str) -> str | None:

@@ -6,6 +6,7 @@ from typing import Any
 from weakref import WeakValueDictionary
 
 from rabbitmq_workers import payloads
+from rabbitmq_workers.amqp.encoding import Draft
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.differences import EVENT, find_difference
 from rabbitmq_workers.dispatch import Handler, HandlerTable
@@ -22,12 +23,13 @@ def register(consumer: ConsumerSpec) -> None:
     _find_readers.cache_clear()
 
 
-def check_arrival(model: Any, body: bytes, kind: str, key: str, exchange: str) -> None:
+def check_arrival(model: Any, draft: Draft, key: str, exchange: str) -> None:
     """Raise BadMessageError if a handler of a model's class would get other values."""
     # An exchange's routing keys may hold ids, so they stay out of the cache's key.
     for table, shapes in _find_readers(model.__class__, exchange, "" if exchange else key):
-        message = Message(body)
-        message.properties.type, message.routing_key, message.exchange = kind, key, exchange
+        message = Message(draft.body, headers=draft.headers)
+        message.properties.type = draft.given.type or draft.type
+        message.routing_key, message.exchange = key, exchange
         bindings = (each.keys and each.keys.match(message) for each in table.handlers)
         handler = table.find(message) if not exchange or any(bindings) else None
         if handler not in shapes:
@@ -57,7 +59,8 @@ def _find_readers(
             with suppress(ConfigError):  # A worker reports that when it starts.
                 table = consumer.create_table()
                 takers = [each for each in table.handlers if _takes(each, record)]
-                if shapes := {each: Shape(each.spec.signature.payload) for each in takers}:
+                shapes = {it: Shape(it.spec.signature.payload) for it in takers}
+                if shapes:
                     readers.append((table, shapes))
     return readers
 

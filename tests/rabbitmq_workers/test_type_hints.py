@@ -6,7 +6,7 @@ from types import ModuleType
 
 import pytest
 
-from rabbitmq_workers import ConfigError, Publishing, publish
+from rabbitmq_workers import ConfigError, Message, Publishing, publish
 from rabbitmq_workers.errors import UnknownTypeError
 from rabbitmq_workers.testing import MemoryBroker
 
@@ -47,8 +47,16 @@ class OldBox(Generic[V]):
 class OrderBox(Box[Order]):
     item: Order
 
+@dataclass
+class RushOrder(Order):
+    pass
+
 class Envelope[T](BaseModel):
     data: T
+
+class Page[T](BaseModel):
+    items: list[T]
+    box: Box[T] | None = None
 
 class OldEnvelope(BaseModel, Generic[V]):
     data: V
@@ -228,6 +236,7 @@ def test_published_finds_a_generic_model_without_its_arguments(load):
     with MemoryBroker() as broker:
         publish(shop.Envelope(data=shop.Order(1)), "q")
         publish(shop.Envelope[shop.Refund](data=shop.Refund(2)), "q")
+        publish(shop.Envelope(data=shop.Refund(3)), "q")
 
     [envelope] = broker.published("q", model=shop.Envelope[shop.Order])
     assert envelope.data == shop.Order(1)
@@ -252,7 +261,121 @@ def test_generic_model_without_arguments_takes_any(load):
 def test_arguments_of_a_generic_model_are_never_guessed(load, annotations, sent):
     shop = load("".join(consumer(each, f"f{n}") for n, each in enumerate(annotations)))
 
-    assert deliver(shop, evaluate(shop, sent)(data=shop.Refund(1))) == [UnknownTypeError]
+    assert deliver(shop, evaluate(shop, sent)(data={"id": 1})) == [UnknownTypeError]
+
+
+@pytest.mark.parametrize(
+    ("annotation", "sent"),
+    [
+        ("Envelope[Order]", "Envelope(data=Refund(1))"),
+        ("Envelope[Order | None] | Refund", "Envelope(data=Refund(1))"),
+        ("Envelope[RushOrder]", "Envelope(data=Order(1))"),
+        ("Envelope[list[Order]]", "Envelope(data=[Refund(1)])"),
+        ("OldEnvelope[Purchase]", "OldEnvelope(data=Refund(1))"),
+        ("Letter[Order]", "Letter(data=Refund(1))"),
+        ("Page[Order]", "Page(items=[Refund(1), Refund(2)])"),
+    ],
+)
+def test_generic_model_that_holds_another_class_is_a_dead_letter(load, annotation, sent):
+    shop = load(consumer(annotation))
+
+    with MemoryBroker(shop.app, raise_errors=False) as broker:
+        publish(evaluate(shop, sent), "q")
+
+    [result] = broker.consumed("q").results
+    assert result.dead
+    assert f"has the type {result.dead.type!r} with '" in str(result.attempts[-1].error)
+    assert not shop.got
+
+
+@pytest.mark.parametrize(
+    ("handlers", "sent", "arrived"),
+    [
+        ([("Envelope[Order]",)], "Envelope(data=RushOrder(1))", "Envelope(data=Order(1))"),
+        ([("Envelope[Order]",)], "Envelope(data={'id': 1})", "Envelope(data=Order(1))"),
+        ([("Envelope[Order | Moment]",)], "Envelope(data=Moment(1))", None),
+        ([("Envelope[OrRefund[Order]] | Order",)], "Envelope(data=Order(1))", None),
+        ([("Envelope[Order]",), ("Envelope[Refund]", "other")], "Envelope(data=Refund(1))", None),
+        ([("Envelope[list[Order]]",)], "Envelope(data=[Order(1)])", None),
+        ([("Envelope[Box[Order]]",)], "Envelope(data=Box(Order(1)))", None),
+        ([("Envelope[Envelope[int]]",)], "Envelope(data=Envelope(data=1))", None),
+        ([("Page[Order]",)], "Page(items=[], box=Box(Order(1)))", None),
+        ([("Page[Order | Moment]",)], "Page(items=[Moment(1)], box=Box(Order(1)))", None),
+        ([("Envelope",)], "Envelope(data=Refund(1))", "Envelope(data={'id': 1})"),
+        ([("Envelope[dict]",)], "Envelope(data=Refund(1))", "Envelope(data={'id': 1})"),
+        ([("Envelope[Slot[int]]",)], "Envelope(data=Moment(1))", "Envelope(data={'at': 1})"),
+        (
+            [("Envelope[Order]", "handle", "type='Envelope'")],
+            "Envelope(data=Refund(1))",
+            "Envelope(data=Order(1))",
+        ),
+    ],
+)
+def test_generic_model_reaches_a_handler_that_takes_what_it_holds(load, handlers, sent, arrived):
+    moment = "@dataclass\nclass Moment:\n    at: int\n"
+    shop = load(moment + "".join(consumer(*each) for each in handlers))
+
+    assert not deliver(shop, evaluate(shop, sent))
+    assert [body for _, body in shop.got] == [evaluate(shop, arrived or sent)]
+
+
+@pytest.mark.parametrize("header", [None, "Refund", 7, []])
+def test_generic_model_without_a_valid_header_is_read_as_the_annotation_says(load, header):
+    shop = load(consumer("Envelope[Order]"))
+    message = Message(b'{"data": {"id": 1}}', headers=header and {"x-holds": header})
+    message.properties.type = "Envelope"
+
+    assert not deliver(shop, message)
+    assert shop.got == [("handle", shop.Envelope(data=shop.Order(1)))]
+
+
+def test_header_of_a_generic_model_follows_the_body_when_a_handler_forwards(load):
+    shop = load("")
+
+    with MemoryBroker() as broker:
+        publish(shop.Envelope(data=shop.Refund(1)), "first", headers={"shop": "north"})
+        [first] = broker.published("first")
+        publish(first, "same")
+        publish(shop.Envelope(data={"id": 2}), "other", headers=first.headers)
+
+    assert first.type == "Envelope"
+    assert [each.headers for each in broker.published()] == [
+        {"shop": "north", "x-holds": ["Refund"]},
+        {"x-holds": ["Refund"]},
+        {"shop": "north"},
+    ]
+
+
+@pytest.mark.parametrize(
+    ("signature", "sent", "arrived"),
+    [
+        ("[T: Order](body: T)", "Order(1)", "Order(1)"),
+        ("[T: 'Purchase'](body: T, message: Message)", "Order(1)", "Order(1)"),
+        ("[T: (Order, Refund)](body: T)", "Refund(1)", "Refund(1)"),
+        ("[T: Order](body: list[T])", "Order(1)", "[Order(1)]"),
+        (
+            "[T: Order](body: Envelope[T])",
+            "Envelope[Order](data=Order(1))",
+            "Envelope(data=Order(1))",
+        ),
+        ("[T: Order, R: Nope](body: T) -> R", "Order(1)", "Order(1)"),
+        ("[T: str](body: T)", "'hi'", "'hi'"),
+        ("(body: OldBound)", "Order(1)", "Order(1)"),
+    ],
+)
+def test_type_parameter_of_a_handler_stands_for_its_bound(load, signature, sent, arrived):
+    shop = load(
+        "OldBound = TypeVar('OldBound', bound=Order)\n"
+        f"@app.consumer('q')\ndef book{signature}: got.append(body)"
+    )
+
+    assert not deliver(shop, evaluate(shop, sent))
+    assert shop.got == [evaluate(shop, arrived)]
+
+
+def test_type_parameter_without_a_bound_is_refused(load):
+    with pytest.raises(ConfigError, match="needs a type annotation"):
+        MemoryBroker(load("@app.consumer('q')\ndef book[T](body: T): ...").app)
 
 
 @pytest.mark.parametrize("rest", [("Envelope", "rest"), ("dict", "rest", "type='*'")])

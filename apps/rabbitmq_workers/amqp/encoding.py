@@ -14,7 +14,7 @@ from pydantic import BaseModel
 from rabbitmq_workers.amqp.json_body import check_no_form, encode_json
 from rabbitmq_workers.delays import encode_due_time, seconds_left
 from rabbitmq_workers.errors import BadMessageError
-from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
+from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, HOLDS, drop_outdated, read_list
 from rabbitmq_workers.message import (
     LONGEST_SHORT_STRING,
     Message,
@@ -22,7 +22,7 @@ from rabbitmq_workers.message import (
     Publishing,
     decode_short_string,
 )
-from rabbitmq_workers.payloads import type_of
+from rabbitmq_workers.payloads import name_held, type_of
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for a list of messages."""
@@ -125,8 +125,8 @@ def draft_message(item: object) -> Draft:
         return _encode_payload(item)
 
     _check_properties(item)
-    body, content_type, kind, content_encoding, *_ = _encode_payload(item.body)
-    return Draft(body, content_type, kind, content_encoding, _encode_headers(item), item)
+    body, content_type, kind, content_encoding, headers, _ = _encode_payload(item.body)
+    return Draft(body, content_type, kind, content_encoding, _encode_headers(item, headers), item)
 
 
 def finish_message(draft: Draft, default_id: str, app_id: str | None) -> Outgoing:
@@ -159,10 +159,10 @@ def finish_message(draft: Draft, default_id: str, app_id: str | None) -> Outgoin
     return Outgoing(body, properties)
 
 
-def _encode_headers(message: Publishing) -> dict[str, Any] | None:
-    """Return the headers, with the due time if the message has a delay."""
-    headers = dict(message.headers or {})
-    headers.pop(RETRIES, None)  # Forwarded headers must not pass on a retry count.
+def _encode_headers(message: Publishing, of_body: dict[str, Any] | None) -> dict[str, Any] | None:
+    """Return the headers, with those of the body, and the due time if the message has a delay."""
+    headers = drop_outdated(message.headers) if message.headers else {}
+    headers.update(of_body or ())
     if message.delay is None:
         return headers or None
 
@@ -203,10 +203,12 @@ def _encode_payload(payload: object) -> Draft:
         return Draft(bytes(payload), BINARY)
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
-        return Draft(payload.body, payload.content_type, payload.type, encoding)
+        headers = {HOLDS: held} if (held := read_list(payload.headers, HOLDS)) else None
+        return Draft(payload.body, payload.content_type, payload.type, encoding, headers)
     if _is_model(payload):
         body = encode_json(payload, type(payload).__name__)
-        return Draft(body, JSON, type_of(type(payload)))
+        headers = {HOLDS: held} if (held := name_held(payload)) else None
+        return Draft(body, JSON, type_of(type(payload)), None, headers)
     if isinstance(payload, Mapping):
         if hasattr(payload, "getlist"):  # To search every body would slow down publishing.
             check_no_form(payload, "the body")
