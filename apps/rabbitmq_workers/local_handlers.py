@@ -59,7 +59,7 @@ def _find_readers(
             with suppress(ConfigError):  # A worker reports that when it starts.
                 table = consumer.create_table()
                 takers = [each for each in table.handlers if _takes(each, record)]
-                shapes = {it: Shape(it.spec.signature.payload) for it in takers}
+                shapes = {it: Shape(it.spec.signature.payload, is_event=True) for it in takers}
                 if shapes:
                     readers.append((table, shapes))
     return readers

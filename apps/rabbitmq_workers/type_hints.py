@@ -4,7 +4,7 @@ import sys
 from collections.abc import Hashable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import is_dataclass
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from types import NoneType, SimpleNamespace
 from typing import (
     Annotated,
@@ -49,11 +49,13 @@ class Member(NamedTuple):
 class Shape:
     """What an annotation allows at one place. The shapes inside it are worked out only once."""
 
-    def __init__(self, *hints: Any) -> None:
+    def __init__(self, *hints: Any, is_event: bool = False) -> None:
         members = [member for hint in hints for member in find_members(hint)]
         self._members = [member for member in members if member.hint is not NoneType]
         self.classes = {get_origin(hint) or hint for hint, _ in self._members}
         self.is_untyped = not self.classes.isdisjoint((Any, object, Hashable))
+        self.is_unchecked = is_event and self.is_untyped  # It is plain JSON, as from any program.
+        self._create = partial(Shape, is_event=is_event)
         self._narrowed: dict[type, Shape] = {}
         self._inner: dict[object, Shape] = {}
 
@@ -68,6 +70,15 @@ class Shape:
         """The names and indexes that have an annotation of their own."""
         return {key for hint, _ in self._members for key in _find_parts(hint)}
 
+    def find_pydantic_classes(self) -> set[Any]:
+        """Return the models and pydantic dataclasses at this place, and at any depth below it."""
+        hints = [hint for hint, _ in self._members]
+        for hint in hints:  # The list grows meanwhile.
+            inside = (each.hint for it in _find_parts(hint).values() for each in find_members(it))
+            hints += [each for each in inside if each not in hints]
+        classes = (split_generic(hint)[0] for hint in hints)
+        return {each for each in classes if hasattr(each, "__pydantic_fields__")}
+
     def find_class(self, value: object) -> type | None:
         """Return the nearest of a value's classes that the annotation names."""
         return next((each for each in type(value).__mro__ if each in self.classes), None)
@@ -77,7 +88,7 @@ class Shape:
         kind = type(value)
         if kind not in self._narrowed:
             hints = [whole for hint, whole in self._members if _can_yield(hint, kind)]
-            self._narrowed[kind] = Shape(*hints or [kind])
+            self._narrowed[kind] = self._create(*hints or [kind])
         return self._narrowed[kind]
 
     def enter(self, key: object) -> Shape:
@@ -86,7 +97,8 @@ class Shape:
             key = EXTRA_ITEMS
         if key not in self._inner:
             parts = [_find_parts(hint) for hint, _ in self._members]
-            self._inner[key] = Shape(*(it.get(key, it.get(EXTRA_ITEMS, Any)) for it in parts))
+            hints = (it.get(key, it.get(EXTRA_ITEMS, Any)) for it in parts)
+            self._inner[key] = self._create(*hints)
         return self._inner[key]
 
 

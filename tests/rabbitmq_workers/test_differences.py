@@ -28,6 +28,7 @@ from pydantic import (
     create_model,
     field_serializer,
     field_validator,
+    model_serializer,
     model_validator,
 )
 from typing_extensions import TypedDict
@@ -39,6 +40,10 @@ Tidy = Annotated[str, AfterValidator(str.strip)]
 Cents = Annotated[int, AfterValidator(lambda euros: euros * 100)]
 Unique = Annotated[list[int], AfterValidator(lambda ids: list(set(ids)))]
 Rounded = Annotated[float, PlainSerializer(round)]
+Sorted = Annotated[list[str], PlainSerializer(lambda tags: sorted(tags))]
+Masked = Annotated[str, PlainSerializer(lambda number: number[-4:].rjust(len(number), "*"))]
+FileName = Annotated[Path, PlainSerializer(lambda path: path.name)]
+NUMBER = "4242424242424242"
 DAY = date(2026, 12, 31)
 PRICE = Decimal("1.10")
 REPEATED_HOUR = datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=ZoneInfo("Europe/Berlin"))
@@ -103,6 +108,35 @@ class Dog(BaseModel):
 
 class Cleanup(BaseModel):
     dry_run: bool = Field(default=False, serialization_alias="dryRun")
+
+
+class Card(BaseModel):
+    number: str
+
+    @field_serializer("number")
+    def mask(self, number: str) -> str:
+        return number[-4:].rjust(len(number), "*")
+
+
+class Purge(BaseModel):
+    dry_run: bool = False
+
+    @model_validator(mode="after")
+    def normalize(self) -> Self:
+        self.dry_run = bool(self.dry_run)
+        return self
+
+    @model_serializer(mode="wrap")
+    def omit(self, write: Any) -> Any:
+        written = write(self)
+        del written["dry_run"]
+        return written
+
+
+class Patch(BaseModel):
+    email: str | None = None
+    is_active: bool = True
+    tags: list[str] = []
 
 
 class Aliased(BaseModel):
@@ -263,7 +297,16 @@ def deliver(annotation: Any, argument: object) -> Any:
         (Charge | dict[str, int], {"cents": 1, "tax": 2}, "job would arrive as Charge"),
         (str | date, DAY, "job would arrive as str instead of date"),
         (*model(str | date, DAY), "job.value would arrive as str instead of date"),
-        (Cleanup, Cleanup(dry_run=True), "job.dry_run would arrive with another value.*alias"),
+        (Card, Card(number=NUMBER), "job.number would arrive with another value.*serializer"),
+        (*model(Masked, NUMBER), "job.value would arrive with another value.*serializer"),
+        (*model(list[Masked], [NUMBER]), "job.value would arrive with another value"),
+        (*model(dict[int, Masked], {1: NUMBER}), "job.value would arrive with another value"),
+        (*model(Crate[Masked], Crate(NUMBER)), "job.value would arrive with another value"),
+        (*model(dict[Masked, int], {NUMBER: 1}), "job.value would arrive with another value"),
+        (*model(FileName, Path("/a/b")), "job.value would arrive with another value"),
+        (RootModel[Masked], RootModel[Masked](NUMBER), "job.root would arrive with another value"),
+        (Purge, Purge(dry_run=True), "job.dry_run would arrive with another value.*serializer"),
+        (list[Purge], [Purge(dry_run=True)], "job.0.dry_run would arrive with another value"),
         (*model(int, 7, Field(0, exclude=True)), "job.value would arrive with another value"),
         (*model(Cents, 5), "job.value would arrive with another value.*validator"),
         (*model(set[Cents], {5, 6}), r"job.value\.\* would arrive with another value"),
@@ -304,7 +347,6 @@ def deliver(annotation: Any, argument: object) -> Any:
         (Crate[Cents], Crate(5), "job.content would arrive with another value"),
         (dict[str | date, int], {DAY: 1}, "A key of job would arrive as str instead of date"),
         (*model(list[Cents], [1, 100]), "job.value.0 would arrive with another value"),
-        (Line, Line(qty=7), "job.quantity would arrive with another value.*alias"),
         (Note, viewed(Note()), "job.views would arrive with another value"),
     ],
 )
@@ -343,11 +385,15 @@ def test_refusal_quotes_no_value() -> None:
         (Charge | Refund, Charge(cents=50), Charge(cents=50)),
         (Annotated[Cat | Dog, Field(discriminator="kind")], Dog(), Dog()),
         (Cleanup, Cleanup(), Cleanup()),
+        (Line, Line(qty=7), Line(qty=7)),
+        (Card, Card(number="4242"), Card(number="4242")),
+        (Purge, Purge(), Purge()),
         (Aliased, Aliased(dryRun=True), Aliased(dryRun=True)),
         (Aliased, {"dryRun": True}, Aliased(dryRun=True)),
         (Point, Point("7"), Point(7)),
         (Label, Label(" a "), Label("a")),
         (Link, Link(), Link(url=HttpUrl("https://example.com"))),
+        (Link, Link.model_construct(url="https://example.com"), Link(url="https://example.com")),
         (str | Path, Path("a"), "a"),
         (UUID | str, str(UUID(int=1)), UUID(int=1)),
         (list[int] | tuple[int, ...], (1, 2), [1, 2]),
@@ -396,6 +442,7 @@ def test_value_that_is_unequal_to_its_own_copy_is_sent() -> None:
 def test_model_may_reorder_or_round_its_values() -> None:
     assert sorted(deliver(*model(Unique, [3, 11])).value) == [3, 11]
     assert deliver(*model(Rounded, 0.1, 0.0)).value == 0
+    assert deliver(*model(Sorted, ["b", "a"])).value == ["a", "b"]
 
 
 def test_validator_that_converts_is_refused_and_never_runs_on_the_callers_object() -> None:
@@ -431,6 +478,7 @@ class AnyOrder(list):
 def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
     """Return a random annotation. With `flaws`, some of its values can't survive JSON."""
     number = partial(rng.randrange, -1000, 1000)
+    changes = [("email", None), ("is_active", True), ("tags", ["a"])]
     hashables = [
         Sample(int, number),
         Sample(str, lambda: rng.choice(["", "7", "null", "Grüße", str(number())])),
@@ -444,6 +492,8 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
         Sample(datetime, lambda: datetime.fromtimestamp(rng.random() * 2e9, UTC)),
         Sample(Color, lambda: Color.RED),
         Sample(Aliased, lambda: Aliased(dryRun=True)),
+        Sample(Cleanup, lambda: Cleanup(dry_run=rng.random() < 0.5)),
+        *[Sample(Patch, lambda: Patch(**dict(rng.sample(changes, rng.randrange(3)))))] * 4,
         Sample(Cat | Dog, lambda: rng.choice([Cat(), Dog()])),
         Sample(rng.choice([list, Any]), lambda: [number(), {"a": [None, Size.SMALL]}]),
         Sample(dict, lambda: {"a": rng.choice([1.5, "7", Counter("aa")])}),
@@ -451,7 +501,8 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
     flawed = [
         Sample(Charge | Refund, lambda: rng.choice([Charge, Refund])(cents=number())),
         Sample(Charge, lambda: rng.choice([Charge(cents=1), Tip(cents=1, note="a")])),
-        Sample(Cleanup, lambda: Cleanup(dry_run=rng.random() < 0.5)),
+        Sample(Purge, lambda: Purge(dry_run=rng.random() < 0.5)),
+        Sample(Card, lambda: Card(number=rng.choice(["4242", NUMBER]))),
         Sample(Price, lambda: Price(rng.randrange(2))),
         Sample(str | date, lambda: rng.choice(["a", DAY])),
         Sample(float | None, lambda: rng.choice([1.5, inf])),

@@ -1,6 +1,11 @@
 """`publish` refuses a model that a handler of the same process would read with other values."""
 
+from dataclasses import dataclass
+from datetime import date
+from math import inf
+from typing import Any
 from unittest.mock import patch
+from uuid import UUID
 
 import pytest
 from pydantic import BaseModel, Field
@@ -8,10 +13,11 @@ from pydantic import BaseModel, Field
 from rabbitmq_workers import App, BadMessageError, Publishing, publish, publish_many
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers.test_differences import NUMBER, Card, Cents, Tidy, deliver
 
 
 class Line(BaseModel):
-    quantity: int = Field(1, serialization_alias="qty")
+    quantity: int = Field(1, exclude=True)
 
 
 class Gift(Line):
@@ -19,13 +25,27 @@ class Gift(Line):
 
 
 class Required(BaseModel):
-    quantity: int = Field(serialization_alias="qty")
+    quantity: int = Field(exclude=True)
 
 
 class Envelope[T](BaseModel):
     data: T
 
 
+class Audit(BaseModel):
+    data: dict[str, Any]
+    more: dict | list | None = None
+    note: Tidy = ""
+    cents: Cents = 0
+
+
+@dataclass
+class Trail:
+    audit: Audit
+    extra: Any = None
+
+
+PAYMENT = UUID(int=1)
 app = App()
 
 
@@ -66,7 +86,7 @@ def test_model_that_its_own_handler_would_misread_is_refused(body, route, error)
 def test_model_for_another_reader_is_published(route):
     with MemoryBroker() as broker:
         publish(Line(quantity=7), *route)
-    assert broker.published(model=dict) == [{"qty": 7}]
+    assert broker.published(model=dict) == [{}]
 
 
 def test_handler_of_a_base_class_may_read_only_its_own_fields():
@@ -108,3 +128,44 @@ def test_handler_that_cannot_be_loaded_does_not_stop_publishing():
     with MemoryBroker() as broker:
         publish(Line(quantity=7), "broken")
     assert broker.published()
+
+
+def publish_to_own_handler(event):
+    own, seen = App(), []
+
+    @own.consumer("events")
+    def record(event: type(event)) -> None:
+        seen.append(event)
+
+    with MemoryBroker(own):
+        publish(event, "events")
+    return seen[0]
+
+
+@pytest.mark.parametrize(
+    ("value", "arrived"),
+    [
+        (PAYMENT, str(PAYMENT)),
+        ({7: {date(2026, 12, 31)}}, {"7": ["2026-12-31"]}),
+        (inf, None),
+        (Card(number=NUMBER), {"number": "************4242"}),
+    ],
+)
+def test_untyped_part_of_an_event_is_plain_json_but_a_task_refuses_it(value, arrived):
+    event = Audit(data={"payment": value})
+
+    assert publish_to_own_handler(event).data == {"payment": arrived}
+    with pytest.raises(TypeError, match=r"job\.data"):
+        deliver(Audit, event)
+
+
+def test_untyped_parts_pass_at_any_depth_and_beside_a_tidied_field():
+    audit = Audit(data={}, more={7: PAYMENT}).model_copy(update={"note": " a "})
+
+    arrived = Audit(data={}, more={"7": str(PAYMENT)}, note="a")
+    assert publish_to_own_handler(Trail(audit, [PAYMENT])) == Trail(arrived, [str(PAYMENT)])
+
+
+def test_typed_field_beside_an_untyped_part_is_still_checked():
+    with pytest.raises(BadMessageError, match=r"Audit\.cents would arrive with another value"):
+        publish_to_own_handler(Audit(data={"payment": PAYMENT}, cents=5))
