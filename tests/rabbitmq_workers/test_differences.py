@@ -3,7 +3,7 @@
 import random
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field, make_dataclass
+from dataclasses import dataclass, field, is_dataclass, make_dataclass
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum, StrEnum
@@ -392,7 +392,7 @@ def test_refusal_quotes_no_value() -> None:
         (Aliased, {"dryRun": True}, Aliased(dryRun=True)),
         (Point, Point("7"), Point(7)),
         (Label, Label(" a "), Label("a")),
-        (Link, Link(), Link(url=HttpUrl("https://example.com"))),
+        (Link, Link(), Link()),
         (Link, Link.model_construct(url="https://example.com"), Link(url="https://example.com")),
         (str | Path, Path("a"), "a"),
         (UUID | str, str(UUID(int=1)), UUID(int=1)),
@@ -544,6 +544,18 @@ def generate(rng: random.Random, depth: int, flaws: bool) -> Sample:
     )
 
 
+def find_set_fields(value: Any) -> Counter[Any]:
+    """Count the set fields of each model in a value, apart from the discriminator `kind`."""
+    found: Counter[Any] = Counter()
+    if isinstance(value, BaseModel):
+        found[type(value), frozenset(value.model_fields_set - {"kind"})] += 1
+    if isinstance(value, BaseModel) or is_dataclass(value):
+        value = vars(value)
+    if isinstance(value, dict):
+        value = list(value.values())
+    return sum(map(find_set_fields, value), found) if isinstance(value, list | tuple) else found
+
+
 @pytest.mark.parametrize("flaws", [False, True])
 def test_generated_argument_arrives_equal_or_is_refused_for_a_flaw(flaws, monkeypatch) -> None:
     rng = random.Random(0)  # noqa: S311
@@ -562,5 +574,6 @@ def test_generated_argument_arrives_equal_or_is_refused_for_a_flaw(flaws, monkey
         with monkeypatch.context() as patch:
             patch.setattr(AnyOrder, "ignores_order", True)
             assert received.value == argument.value
+        assert find_set_fields(received.value) == find_set_fields(argument.value)
 
     assert 40 < refused < 160 if flaws else refused == 0
