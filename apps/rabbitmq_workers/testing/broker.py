@@ -409,7 +409,7 @@ class MemoryBroker:
                 for each in messages
                 if not each.type
                 or each.type in types
-                or any(pattern.fullmatch(each.type) for pattern in synonyms)
+                or any(synonym.matches(each) for synonym in synonyms)
             ]
         return [decode(message) for message in messages]
 

@@ -92,9 +92,11 @@ class Capture:
 
 
 def as_delivered(body: bytes, properties: BasicProperties, key: str, exchange: str = "") -> Message:
-    """Return a published message as a consumer would get it."""
+    """Return a published message on its way to a queue, with the route that it takes there."""
     method = spec.Basic.Deliver(consumer_tag="", delivery_tag=1, exchange=exchange, routing_key=key)
-    return Message.delivered(method, as_received(properties), body)
+    message = Message.delivered(method, as_received(properties), body)
+    message.exchange, message.routing_key = exchange, key  # A copy's first route is for handlers.
+    return message
 
 
 def as_received(properties: BasicProperties) -> ReceivedProperties:
