@@ -27,7 +27,7 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
 
 def _compare(row: Body, wanted: Body, found: Body) -> Iterator[Finding]:
     changed = [name for name in sorted(found) if found[name] != wanted.get(name)]
-    if delay_target(row["name"]):  # Its arguments hold against every other key.
+    if delay_target(row["name"]):  # No other key can beat its arguments.
         changed = [name for name in changed if name == "overflow"]
     if not changed:
         return
