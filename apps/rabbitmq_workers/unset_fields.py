@@ -26,9 +26,20 @@ def list_omitters(records: Iterable[Any]) -> list[Omitter]:
         return []
 
     omitters: list[Omitter] = [lambda value: {"exclude": _find_unset(value, readers)}]
-    if not any(_is_always_sent(it) or isinstance(it.default, BaseModel) for it in fields):
+    has_other = any(_is_always_sent(it) or isinstance(it.default, BaseModel) for it in fields)
+    if not (has_other or any(map(_may_compute_defaults, readers))):
         omitters.insert(0, lambda _: {"exclude_unset": True})
     return omitters
+
+
+def _may_compute_defaults(model: Any) -> bool:
+    """Return True if the model's code may fill in a field, which pydantic then counts as unset."""
+    return bool(
+        model.__pydantic_post_init__
+        or model.__pydantic_decorators__.model_validators
+        or model.model_config.get("validate_default")
+        or any(it.validate_default for it in model.model_fields.values())
+    )
 
 
 def _is_always_sent(field: Any) -> bool:

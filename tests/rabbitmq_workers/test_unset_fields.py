@@ -15,6 +15,7 @@ from pydantic import (
     SecretStr,
     Tag,
     create_model,
+    field_validator,
     model_serializer,
 )
 
@@ -227,3 +228,18 @@ def test_unset_secret_is_left_to_the_worker() -> None:
     login = create_model("Login", user=(str, ...), token=(SecretStr, SecretStr("default")))
 
     assert deliver(login, login(user="**********")).token.get_secret_value() == "default"
+
+
+def test_default_that_a_validator_computes_arrives_as_the_sender_had_it():
+    class Job(BaseModel):
+        tenant: str = Field("", validate_default=True)
+
+        @field_validator("tenant")
+        @classmethod
+        def fill(cls, tenant: str) -> str:
+            return tenant or "the sender's tenant"
+
+    @App().task("jobs")
+    def run(job: Job) -> None: ...
+
+    assert json.loads(run.message(Job()).body) == {"job": {"tenant": "the sender's tenant"}}

@@ -115,3 +115,11 @@ def test_bad_body_fails_as_for_any_model() -> None:
         JsonDecoder(Cleanup)(Message(b'{"dryRun": tru'))
     with pytest.raises(InvalidPayloadError, match="dry_run: Input should be a valid boolean"):
         read(Cleanup, {"dryRun": "maybe"})
+
+
+def test_key_that_another_member_of_a_union_reads_is_left_to_that_member():
+    card = create_model("Card", id=(int, Field(validation_alias="cardId")))
+    bank = create_model("Bank", id=int)
+    payment = create_model("Payment", by=card | bank)
+
+    assert type(JsonDecoder(payment)(Message(b'{"by": {"id": 1}}')).by) is bank
