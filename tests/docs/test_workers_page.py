@@ -166,7 +166,7 @@ def test_dead_letter_that_was_set_aside_returns_to_its_queue(shop_broker: Broker
 
     aside, back = (
         program.run(*command.split()[1:], MQ_URL=shop_broker.url()).stdout
-        for command in shell_lines(section(RETRIES, "Dead letters"))
+        for command in shell_lines(section(RETRIES, "Set some dead letters aside"))
     )
 
     assert aside == "moved 1 from orders.dead: 1 to orders.parked\n"
