@@ -116,7 +116,7 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
         ),
         (["consumer.autoscaling.maxReplicas=5"], "Set consumer.autoscaling.type to hpa or keda,"),
         (["producer.autoscaling.minReplicas=2"], "Set producer.autoscaling.type to hpa,"),
-        ([TTL], "Move its settings to the queue's entry of queues or to queueDefaults,"),
+        ([TTL], "move its settings to the queue's entry of queues or to queueDefaults,"),
         ([TTL, "consumer.queues={test,mails,orders}"], "policies.ttl has no effect on"),
         ([TTL, "policies.ttl.priority=null"], "policies.ttl has no effect on"),
         (
