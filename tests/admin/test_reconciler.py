@@ -560,7 +560,8 @@ def test_old_export_brings_back_no_removed_user_or_limit(deployment: Deployment)
     )
     assert deployment.broker.accepts("app", "new")
     deployment.upgrade(values | {"queues": {"audit": ONLY_LIMITS}}, secrets)
-    assert (deployment.get("users", "app"), deployment.policy("audit")) == (None, None)
+    assert deployment.get("users", "app") is None
+    assert deployment.policy("audit") == {"overflow": "reject-publish"}
 
 
 def test_imported_settings_of_a_vhost_in_the_values_arrive(deployment: Deployment) -> None:
