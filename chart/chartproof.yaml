@@ -33,8 +33,8 @@ masks:
   # Names that end with a checksum, and the references to them.
   - {object: Job/await-*, paths: [/spec/template/spec/containers/await/command/5]} # --service
   - {object: Job/rollback-await-*, paths: [/spec/template/spec/containers/await/command/6]} # --service
-  - {object: ConfigMap/check-*, paths: [/metadata/name]}
-  - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/code/configMap/name]}
+  - {object: Secret/check-*, paths: [/metadata/name]}
+  - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/code/secret/secretName]}
   - {object: Job/python-*, paths: [/metadata/name]}
   - {object: Job/await-*, paths: [/metadata/name]}
   - {object: Job/rollback-await-*, paths: [/metadata/name]}

@@ -18,7 +18,7 @@ can't mount the volume.
 {{- end -}}
 
 {{/*
-Reports code.files that would not fit in their ConfigMap. Argo CD and `kubectl apply` copy its JSON
+Reports code.files that would not fit in their Secret. Argo CD and `kubectl apply` copy its JSON
 into an annotation of 256 KiB, of which this leaves 8 for the metadata. `workers values` counts in
 the same way.
 */}}

@@ -20,11 +20,23 @@ connectTimeoutSeconds: 10
 
 {{/* Reports values that conflict with a worker's `framework` setting. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
-  {{- if .hasFramework }}
+  {{- if .hasCommand }}
+    {{- range $key, $value := pick .overrides "source" "ports" "startupProbe" "readinessProbe" "livenessProbe" }}
+      {{- if $value }}
+        - {{ $.path }}.{{ $key }} is set, but the worker runs its command, which gets no source, port
+          or probe. Remove {{ $key }}
+      {{- end }}
+    {{- end }}
+  {{- else if .hasFramework }}
     {{- range $key, $words := pick .componentValues "command" "args" "ports" }}
       {{- if $words }}
-        - {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image. To run your
-          own program, set {{ $.path }}.framework to none. See docs/getting-started/own-images.md
+        - {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image.
+        {{- if and (eq $.role "producer") (ne $key "ports") }}
+          To run a command of your Python project, set {{ $.path }}.kind to CronJob, and name the
+          program in {{ $.path }}.command.
+        {{- end }}
+          To run your image's own program, without the code in the values, set
+          {{ $.path }}.framework to none. See docs/getting-started/own-images.md
       {{- end }}
     {{- end }}
   {{- else }}

@@ -22,7 +22,7 @@ release's Secrets, volumes and ServiceAccounts may not exist yet.
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" $inputs) -}}
 
 apiVersion: v1
-kind: ConfigMap
+kind: Secret
 metadata:
   {{- $hook := dict "hook" "pre-install,pre-upgrade" "weight" -1 }}
   {{- $annotations := include "rabbitmq-workers.hookFiles" $hook | fromYaml }}
@@ -67,7 +67,7 @@ spec:
               mountPath: /code
       volumes:
         - name: code
-          configMap:
-            name: {{ quote $name }}
+          secret:
+            secretName: {{ quote $name }}
             {{- include "rabbitmq-workers.codeFiles.items" $modules | nindent 12 }}
 {{- end }}

@@ -222,7 +222,7 @@ Usage: root
 
   {{- $queues := list -}}
   {{- range .facts.workers -}}
-    {{- if and (eq .role "producer") (not (has .componentValues.queue $listed)) -}}
+    {{- if and (eq .role "producer") .queues (not (has .componentValues.queue $listed)) -}}
       {{- $queues = append $queues (list .vhost .componentValues.queue) -}}
     {{- end -}}
   {{- end -}}

@@ -1,8 +1,8 @@
 {{/*
 - workers: the enabled workers, see workers/_workers.tpl.
 - codeFiles: workerDefaults.code.files.
-- codeConfigMap: the name of their ConfigMap. It has a hash of the files, so that an upgrade never
-  changes the code of an old pod.
+- codeSecret: the name of their Secret. It has a hash of the files, so that an upgrade never changes
+  the code of an old pod.
 - queueVhosts: the virtual host of each queue that a worker uses. If two workers disagree about a
   queue, checks.workerQueues reports it.
 */}}
@@ -21,7 +21,7 @@
 
   {{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
   {{- $code := dict "root" . "suffix" "worker-code" "content" (toJson .facts.codeFiles) -}}
-  {{- $_ := set .facts "codeConfigMap" (include "rabbitmq-workers.hashedName" $code) -}}
+  {{- $_ := set .facts "codeSecret" (include "rabbitmq-workers.hashedName" $code) -}}
 
   {{- $_ := set .facts "workers" list -}}
   {{- range $all -}}
@@ -36,7 +36,7 @@
 {{- end -}}
 
 {{/*
-- frameworkWorkers: the workers that run our `workers` command. The others have `framework: none`,
+- frameworkWorkers: the workers that have our library. The others have `framework: none`,
   and run their image's own program.
 - consumers: the framework workers that consume each queue, by queue name.
 - scrapedWorkers: the workers that have a port named metrics.

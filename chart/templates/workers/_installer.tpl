@@ -43,6 +43,18 @@ Usage: SCOPE
 {{- end -}}
 
 {{/*
+Prints "true" if a worker's code is in workerDefaults.code.files. With an image, that depends on
+whether the files have the module of its handler or source.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.worker.runsShippedCode" -}}
+  {{- $module := or .componentValues.handler .componentValues.source "" | splitList ":" | first -}}
+  {{- $pattern := printf `(?m)(^|/)%s(/__init__)?\.py$` (replace "." "/" $module) -}}
+  {{- $hasModule := keys .codeFiles | join "\n" | regexMatch $pattern -}}
+  {{- if and .codeFiles (or $hasModule .hasCommand (not .hasImage)) }}true{{ end -}}
+{{- end -}}
+
+{{/*
 The init container that installs packages. It has the worker's variables and mounts, which may
 configure a proxy or a CA.
 Usage: SCOPE
@@ -71,7 +83,7 @@ Usage: SCOPE
 {{- end -}}
 
 {{/*
-A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart.
+A file's key in a Secret, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart.
 Usage: PATH
 */}}
 {{- define "rabbitmq-workers.codeFiles.key" -}}
@@ -79,13 +91,13 @@ Usage: PATH
 {{- end -}}
 
 {{/*
-The `data` of a ConfigMap with code files. It uses `quote`, because toJson would leave control
+The data of a Secret with code files. It uses `quote`, because toJson would leave control
 characters that YAML refuses. It escapes "<no value>", because Helm deletes that text from its
 output.
 Usage: MAP of paths to texts
 */}}
 {{- define "rabbitmq-workers.codeFiles.data" -}}
-data:
+stringData:
   {{- range $path, $text := . }}
   {{ include "rabbitmq-workers.codeFiles.key" $path }}: {{ quote $text | replace "<no value>" "\\x3cno value>" }}
   {{- end }}

@@ -63,7 +63,9 @@ MQ_QUEUE: {{ first .queues | quote }}
 {{- end }}
 
 {{- if eq .role "producer" }}
-MQ_SOURCE: {{ quote $values.source }}
+{{- with $values.source }}
+MQ_SOURCE: {{ quote . }}
+{{- end }}
 {{- if not .isJob }}
 MQ_HINT_KIND: Deployment
 {{- end }}

@@ -25,8 +25,9 @@ spec:
       completions: {{ int $values.completions }}
       parallelism: {{ int $values.completions }}
       {{- /* No podFailurePolicy: with one, a program that exits with 0 on SIGTERM would complete the Job. */}}
-      {{- range $field, $number := pick $values "backoffLimit" "activeDeadlineSeconds" }}
-      {{ $field }}: {{ int $number }}
+      backoffLimit: {{ dig "backoffLimit" (ternary 0 6 .hasCommand) $values | int }}
+      {{- with $values.activeDeadlineSeconds }}
+      activeDeadlineSeconds: {{ int . }}
       {{- end }}
       template:
         {{- include "rabbitmq-workers.worker.template" . | nindent 8 }}

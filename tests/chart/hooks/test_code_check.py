@@ -22,18 +22,18 @@ def hooks(release: Release, kind: str) -> list[Manifest]:
 
 
 def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
-    """Run the Job's command over the files of its ConfigMap."""
-    (job,), (code,) = hooks(release, "Job"), hooks(release, "ConfigMap")
+    """Run the Job's command over the files of its Secret."""
+    (job,), (code,) = hooks(release, "Job"), hooks(release, "Secret")
     spec = job.body["spec"]["template"]["spec"]
     (volume,) = spec["volumes"]
-    assert volume["configMap"]["name"] == code.name
-    # Lay out the files with symlinks, as the kubelet does in a ConfigMap's volume.
+    assert volume["secret"]["secretName"] == code.name
+    # Lay out the files with symlinks, as the kubelet does in a Secret's volume.
     (folder / "..now").mkdir()
     (folder / "..data").symlink_to("..now")
-    for item in volume["configMap"]["items"]:
+    for item in volume["secret"]["items"]:
         file = folder / "..data" / item["path"]
         file.parent.mkdir(exist_ok=True)
-        file.write_text(code.body["data"][item["key"]])
+        file.write_text(code.body["stringData"][item["key"]])
     for top in (folder / "..data").iterdir():
         (folder / top.name).symlink_to(top)
     _, *arguments = spec["containers"][0]["command"]
@@ -64,7 +64,7 @@ def test_code_files_get_one_syntax_check_for_all_workers(
 def test_hook_is_left_out_if_there_is_nothing_to_check(
     render: Render, values: dict[str, Any]
 ) -> None:
-    assert not hooks(render(values), "Job") + hooks(render(values), "ConfigMap")
+    assert not hooks(render(values), "Job") + hooks(render(values), "Secret")
 
 
 def test_hook_runs_in_the_workers_image_and_needs_nothing_of_the_release(render: Render) -> None:

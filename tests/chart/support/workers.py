@@ -14,9 +14,9 @@ def pod(release: Release, worker: str) -> dict[str, Any]:
     return spec
 
 
-def code_config_map(release: Release) -> Manifest:
-    """Return the ConfigMap with the workers' code. Its name ends with a hash."""
-    [found] = (each for each in release.of_kind("ConfigMap") if "code-files" in each.template)
+def code_secret(release: Release) -> Manifest:
+    """Return the Secret with the workers' code. Its name ends with a hash."""
+    [found] = (each for each in release.of_kind("Secret") if "code-files" in each.template)
     return found
 
 

@@ -14,7 +14,7 @@ from scripts.vendor import ARCHIVE
 from tests.chart.support.pods import container, pod_specs, violations
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.support.workers import code_config_map, pod
+from tests.chart.support.workers import code_secret, pod
 
 IMAGE = {"image": {"registry": "registry.example.com"}}
 NOTE = "That is for trying things out"
@@ -102,13 +102,44 @@ def test_code_files_reach_the_pod_unchanged(render: Render, more: dict[str, Any]
         ".settings": "null",
     }
     release = render(with_files(files | {"removed.py": None}, **more))
-    code, spec = code_config_map(release), pod(release, "consumer")
-    (volume,) = (each["configMap"] for each in spec["volumes"] if each["name"] == "code-files")
-    assert volume["name"] == code.name
-    assert {item["path"]: code.body["data"][item["key"]] for item in volume["items"]} == files
+    code, spec = code_secret(release), pod(release, "consumer")
+    (volume,) = (each["secret"] for each in spec["volumes"] if each["name"] == "code-files")
+    assert volume["secretName"] == code.name
+    texts = code.body["stringData"]
+    assert {item["path"]: texts[item["key"]] for item in volume["items"]} == files
     main = container(spec, "consumer")
     assert {"name": "code-files", "mountPath": "/src"} in main["volumeMounts"]
     assert variables(main)["PYTHONPATH"] == "/src:/app"
+
+
+def test_code_is_only_in_secrets(render: Render) -> None:
+    release = render(with_files({"settings.py": "SECRET_KEY = 'Zq8madeUp'"}))
+
+    holders = [each.kind for each in release.manifests if "Zq8madeUp" in each.text]
+    assert holders == ["Secret", "Secret"]  # The syntax check has a copy.
+
+
+@pytest.mark.parametrize(
+    ("files", "image", "folder"),
+    [
+        (["shop/worker.py", "rows.csv"], IMAGE, "/src"),
+        (["shop/worker/__init__.py"], IMAGE, "/src"),
+        (["src/shop/worker.py"], IMAGE, "/src"),
+        (["requirements.txt"], {}, "/src"),
+        (["requirements.txt"], IMAGE, None),
+        (["workshop/worker.py", "worker.py", "shop/worker.pyi"], IMAGE, None),
+        ([], IMAGE, None),
+    ],
+)
+def test_worker_runs_in_the_folder_that_has_its_code(
+    render: Render, files: list[str], image: dict[str, Any], folder: str | None
+) -> None:
+    code = {"consumer": {"handler": "shop.worker:app"}, "producer": {"source": "shop.worker:feed"}}
+
+    release = render(with_files(dict.fromkeys(files, ""), **image) | code)
+
+    for name in code:
+        assert container(pod(release, name), name).get("workingDir") == folder
 
 
 @pytest.mark.parametrize("path", ["/a", "../a", "a/../b", "./a", "a//b", "a/", ".", "..a", "a\\b"])

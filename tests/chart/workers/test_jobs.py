@@ -118,20 +118,21 @@ def test_worker_and_schedule_with_the_same_name_are_refused(render: Render) -> N
     assert render(values | {"workers": {"daily-import": worker}}).get("Deployment", "daily-import")
 
 
-def test_run_needs_no_config_map_that_an_upgrade_of_the_code_deletes(render: Render) -> None:
+def test_run_needs_no_object_that_an_upgrade_of_the_code_deletes(render: Render) -> None:
     before = render(WITH_CODE)
     after = render(
         {"producer": SOURCE, "workerDefaults": {"image": {"repository": "a/b", "tag": "1"}}}
     )
     pod = job(before)["template"]["spec"]
 
-    kept = {each.name for each in after.of_kind("ConfigMap")}
-    mounted = [each["configMap"] for each in pod["volumes"] if "configMap" in each]
-    assert [each.get("optional") for each in mounted if each["name"] not in kept] == [True, True]
+    kept = {each.name for each in after.manifests}
+    sources = filter(None, (each.get("configMap", each.get("secret")) for each in pod["volumes"]))
+    gone = [each for each in sources if each.get("name", each.get("secretName")) not in kept]
+    assert [each.get("optional") for each in gone] == [True, True]
     assert not list(violations(pod))
 
 
-def test_run_reads_its_own_copy_of_the_code_while_helm_test_reads_the_config_map(
+def test_run_reads_its_own_copy_of_the_code_while_helm_test_reads_the_secret(
     render: Render,
 ) -> None:
     release = render(merge(WITH_CODE, {"consumer": {"enabled": False}}))
@@ -142,7 +143,7 @@ def test_run_reads_its_own_copy_of_the_code_while_helm_test_reads_the_config_map
     mount = {"name": "code-files", "mountPath": "/src", "readOnly": True}
     assert mount in pod["containers"][0]["volumeMounts"]
     volumes = {each["name"]: each for each in helm_test_pod(release).body["spec"]["volumes"]}
-    assert "configMap" in volumes["code-files"]
+    assert "secret" in volumes["code-files"]
 
 
 @pytest.mark.parametrize("files", [["orders.py", ".env", "shop/data/rows.csv"], []], ids=len)

@@ -8,7 +8,7 @@ from chartproof import Release
 from devcluster.engines.pods import read_variables
 from tests.chart.support.pods import container, containers
 from tests.chart.support.rendering import Render
-from tests.chart.support.workers import code_config_map, pod
+from tests.chart.support.workers import code_secret, pod
 
 
 def consumer_env(release: Release) -> list[dict[str, str]]:
@@ -36,10 +36,10 @@ def test_old_pod_keeps_its_variables_when_an_upgrade_changes_what_runs(
         assert read_variables(upgraded, each) == read_variables(release, each)
 
 
-def test_changed_code_file_leaves_the_config_map_of_old_pods_alone(render: Render) -> None:
+def test_changed_code_file_leaves_the_secret_of_old_pods_alone(render: Render) -> None:
     def name(text: str) -> str:
         release = render({"workerDefaults": {"code": {"files": {"shop.py": text}}}})
-        return code_config_map(release).name
+        return code_secret(release).name
 
     assert name("price = 1") != name("price = 2")
 

@@ -37,7 +37,7 @@ TYPO = "consumer.handler=sample_workers.consumer:handle_typo"
 GIVE_UP_SOON = ("--wait", "--timeout=2m")
 CODE = "def handle(body: bytes) -> None:\n    pass\n"
 CONFLICT = 'conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas'
-NO_CONFIGMAP = r'no ConfigMap with the name "demo-rabbitmq-workers-worker-code-\w+" found'
+NO_SECRET = r'no Secret with the name "demo-rabbitmq-workers-worker-code-\w+" found'
 # The kubelet updates a ConfigMap's volume within about 90 seconds.
 VOLUME_UPDATE_SECONDS = 180
 
@@ -133,7 +133,7 @@ def test_replaced_pods_handle_messages_after_a_conflict_with_scaling_by_hand(
         assert maintainer.kubectl(*read_code) == new_code
 
     assert CONFLICT in page
-    assert maintainer.kubectl("get", "configmaps").count("-worker-code-") == 1
+    assert maintainer.kubectl("get", "secrets").count("-worker-code-") == 1
     print(f"{ledger.confirmed()} confirmed")
 
 
@@ -190,10 +190,10 @@ def test_runbook_repairs_an_atomic_upgrade_with_a_syntax_error_on_helm_3(
     with loses_nothing(user.target) as ledger:
         error = user.run(upgrade.replace("--rollback-on-failure", "--atomic"), code=1)
         print(error)
-        assert re.search(NO_CONFIGMAP, error)
+        assert re.search(NO_SECRET, error)
         print(user.run("; ".join([*shortcuts, *rollback])))
 
-    assert re.search(NO_CONFIGMAP, pipeline)
+    assert re.search(NO_SECRET, pipeline)
     assert "STATUS: deployed" in maintainer.helm("status")
     print(f"{ledger.confirmed()} confirmed")
 

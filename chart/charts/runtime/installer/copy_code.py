@@ -1,4 +1,4 @@
-"""Copies a ConfigMap's volume into a folder. An init container runs this with `python3 -c`."""
+"""Copies a Secret's volume into a folder. An init container runs this with `python3 -c`."""
 
 import shutil
 import sys

@@ -83,9 +83,9 @@ spec:
           operator: Exists
       volumes:
         - name: code
-          configMap:
-            name: '<masked>'
+          secret:
             items:
               - key: fb38d0df-orders.py
                 path: orders.py
+            secretName: '<masked>'
   ttlSecondsAfterFinished: 3600

@@ -109,6 +109,7 @@ spec:
               mountPath: /tmp
             - name: scratch
               mountPath: /scratch
+          workingDir: /src
       enableServiceLinks: false
       imagePullSecrets:
         - name: shared-registry
@@ -167,6 +168,7 @@ spec:
               mountPath: /tmp
             - name: scratch
               mountPath: /scratch
+          workingDir: /src
       priorityClassName: messaging
       securityContext:
         runAsGroup: 10001
@@ -206,11 +208,11 @@ spec:
                     - key: worker-password
                       path: MQ_PASSWORD
         - name: code-files
-          configMap:
-            name: orders-worker-code-0395f4f4
+          secret:
             items:
               - key: fb38d0df-orders.py
                 path: orders.py
+            secretName: orders-worker-code-0395f4f4
         - name: temporary
           emptyDir: {}
         - name: scratch

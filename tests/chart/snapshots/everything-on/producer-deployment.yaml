@@ -118,6 +118,7 @@ spec:
               mountPath: /tmp
             - name: scratch
               mountPath: /scratch
+          workingDir: /src
         - name: tail
           command:
             - tail
@@ -206,6 +207,7 @@ spec:
               mountPath: /tmp
             - name: scratch
               mountPath: /scratch
+          workingDir: /src
       nodeSelector:
         disk: any
       priorityClassName: messaging
@@ -250,11 +252,11 @@ spec:
                     - key: worker-password
                       path: MQ_PASSWORD
         - name: code-files
-          configMap:
-            name: orders-worker-code-0395f4f4
+          secret:
             items:
               - key: fb38d0df-orders.py
                 path: orders.py
+            secretName: orders-worker-code-0395f4f4
         - name: temporary
           emptyDir: {}
         - name: scratch

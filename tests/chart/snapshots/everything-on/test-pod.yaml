@@ -85,6 +85,7 @@ spec:
           mountPath: /tmp
         - name: scratch
           mountPath: /scratch
+      workingDir: /src
   enableServiceLinks: false
   imagePullSecrets:
     - name: shared-registry
@@ -188,6 +189,7 @@ spec:
           mountPath: /tmp
         - name: scratch
           mountPath: /scratch
+      workingDir: /src
     - name: publish
       command:
         - workers
@@ -249,6 +251,7 @@ spec:
           mountPath: /tmp
         - name: scratch
           mountPath: /scratch
+      workingDir: /src
   nodeSelector:
     disk: any
   priorityClassName: messaging
@@ -285,11 +288,11 @@ spec:
                 - key: worker-password
                   path: MQ_PASSWORD
     - name: code-files
-      configMap:
-        name: orders-worker-code-0395f4f4
+      secret:
         items:
           - key: fb38d0df-orders.py
             path: orders.py
+        secretName: orders-worker-code-0395f4f4
     - name: temporary
       emptyDir: {}
     - name: scratch

@@ -109,7 +109,7 @@ spec:
                 - '-I'
                 - -c
                 - |
-                  """Copies a ConfigMap's volume into a folder. An init container runs this with `python3 -c`."""
+                  """Copies a Secret's volume into a folder. An init container runs this with `python3 -c`."""
 
                   import shutil
                   import sys
@@ -262,8 +262,7 @@ spec:
             - name: code-files
               emptyDir: {}
             - name: shipped-code
-              configMap:
-                name: release-name-rabbitmq-workers-worker-code-d5d9008b
+              secret:
                 items:
                   - key: 74a11579-invoices.py
                     path: invoices.py
@@ -274,6 +273,7 @@ spec:
                   - key: 4d7c51b1-requirements.txt
                     path: requirements.txt
                 optional: true
+                secretName: release-name-rabbitmq-workers-worker-code-d5d9008b
             - name: installer
               configMap:
                 name: release-name-rabbitmq-workers-worker-installer

@@ -71,8 +71,7 @@ spec:
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code
-          configMap:
-            name: '<masked>'
+          secret:
             items:
               - key: 74a11579-invoices.py
                 path: invoices.py
@@ -80,4 +79,5 @@ spec:
                 path: models/__init__.py
               - key: 3e318cd8-models_orders.py
                 path: models/orders.py
+            secretName: '<masked>'
   ttlSecondsAfterFinished: 3600

@@ -238,8 +238,7 @@ spec:
                     - key: worker-password
                       path: MQ_PASSWORD
         - name: code-files
-          configMap:
-            name: release-name-rabbitmq-workers-worker-code-d5d9008b
+          secret:
             items:
               - key: 74a11579-invoices.py
                 path: invoices.py
@@ -249,6 +248,7 @@ spec:
                 path: models/orders.py
               - key: 4d7c51b1-requirements.txt
                 path: requirements.txt
+            secretName: release-name-rabbitmq-workers-worker-code-d5d9008b
         - name: installer
           configMap:
             name: release-name-rabbitmq-workers-worker-installer

@@ -1,5 +1,5 @@
 apiVersion: v1
-kind: ConfigMap
+kind: Secret
 metadata:
   name: release-name-rabbitmq-workers-worker-code-d5d9008b
   labels:
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
-data:
+stringData:
   3e318cd8-models_orders.py: |
     TABLE = "orders"
   4d7c51b1-requirements.txt: |

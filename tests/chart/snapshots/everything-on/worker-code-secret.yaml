@@ -1,5 +1,5 @@
 apiVersion: v1
-kind: ConfigMap
+kind: Secret
 metadata:
   name: orders-worker-code-0395f4f4
   annotations:
@@ -14,7 +14,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
   namespace: default
-data:
+stringData:
   fb38d0df-orders.py: |
     from rabbitmq_workers import Message
 
