@@ -6,10 +6,9 @@ from dataclasses import dataclass
 
 import pytest
 
-from devcluster import REPOSITORY
+from devcluster import CHART
 
-TEMPLATES = REPOSITORY / "chart/templates"
-NAMES = sorted(str(path.relative_to(TEMPLATES)) for path in TEMPLATES.rglob("[!.]*.*"))
+NAMES = sorted(str(path.relative_to(CHART)) for path in CHART.glob("**/templates/**/[!.]*.*"))
 
 ACTION = re.compile(r'\{\{-? ?(/\*.*?\*/ ?-?|(?:"(?:\\.|[^"\\])*"|`[^`]*`|[^"`])*?)\}\}', re.S)
 OPENING = re.compile(r"<(define|if|range|with)>")
@@ -69,7 +68,7 @@ def is_logic(block: list[Line]) -> bool:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_logic_is_indented_by_its_depth(name: str) -> None:
-    for first, *others in filter(is_logic, blocks((TEMPLATES / name).read_text())):
+    for first, *others in filter(is_logic, blocks((CHART / name).read_text())):
         for line in others:
             spaces = first.indentation + 2 * (line.depth - first.depth)
             may_continue_message = not line.source.lstrip().startswith(("{{-", "- ", "WARNING: "))
@@ -79,7 +78,7 @@ def test_logic_is_indented_by_its_depth(name: str) -> None:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_line_that_can_be_wrapped_has_at_most_120_characters(name: str) -> None:
-    for number, line in enumerate((TEMPLATES / name).read_text().splitlines(), start=1):
-        is_in_notes = name == "NOTES.txt" and not line.lstrip().startswith("{{-")
+    for number, line in enumerate((CHART / name).read_text().splitlines(), start=1):
+        is_in_notes = name == "templates/NOTES.txt" and not line.lstrip().startswith("{{-")
         if not is_in_notes and not MAY_BE_LONG.fullmatch(line):
             assert len(line) <= 120, f"{name}:{number}: wrap the line, or name one of its parts"

@@ -12,7 +12,7 @@ LOOKUP = re.compile(r'\blookup "(?:(\w+)/)?v1" (\S+) \S+ (""|\S)')
 
 
 def test_documented_rules_are_those_that_the_templates_need() -> None:
-    text = "\n".join(path.read_text() for path in (CHART / "templates").rglob("*.*"))
+    text = "\n".join(path.read_text() for path in CHART.glob("**/templates/**/*.*"))
     needed = set()
     for group, kind, name in LOOKUP.findall(text):
         kinds = ("Secret", "ConfigMap") if kind == ".kind" else (kind.strip('"'),)

@@ -185,7 +185,7 @@ def test_example_values_render(chart: Chart, values: str) -> None:
         (f"{LIBRARY}/amqp/publisher.py", "No queue is bound to the exchange"),
         ("chart/charts/runtime/admin/commands/queues.py", "has a producer but no consumer"),
         ("chart/charts/runtime/broker/preflight.sh", "upgrade refused; the brokers are unchanged"),
-        ("chart/templates/checks/_volumes.tpl", "but the volumes were created with"),
+        ("chart/charts/runtime/templates/checks/_volumes.tpl", "but the volumes were created with"),
     ],
 )
 def test_troubleshooting_quotes_a_message_that_the_code_still_has(module: str, quote: str) -> None:

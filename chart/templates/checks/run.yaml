@@ -2,8 +2,9 @@
 Refuses values that would lose messages, stop a broker or fail silently, and lists all of them at
 once. Other mistakes are left to values.schema.json and the API server.
 
-A check prints each error on a new line that starts with a dash. A long error continues on indented
-lines, which `unwrap` joins. A check takes the root context, unless its comment says otherwise.
+The checks are in charts/runtime/templates/checks. A check prints each error on a new line that
+starts with a dash. A long error continues on indented lines, which `unwrap` joins. A check takes
+the root context, unless its comment says otherwise.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with include "rabbitmq-workers.checks" . | include "rabbitmq-workers.unwrap" | trim -}}
