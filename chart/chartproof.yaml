@@ -26,6 +26,7 @@ masks:
       - /spec/template/metadata/annotations/checksum~1code
       - /spec/template/metadata/annotations/checksum~1configmap
       - /spec/template/metadata/annotations/checksum~1installer
+      - /spec/jobTemplate/spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
       - /spec/template/spec/containers/*/env/CHECKSUM/value
       - /spec/template/spec/containers/*/env/FILES_CHECKSUM/value

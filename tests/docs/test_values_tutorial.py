@@ -1,5 +1,6 @@
 """The tutorial "Test your values" and its guides work, against a chart repository on loopback."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -23,6 +24,15 @@ FIRST_STEPS = (
     "Check each pull request",
 )
 PAGES = ("getting-started/test-your-values.md", "guides/chart/code.md", "guides/chart/gitops.md")
+AFTER_A_CHANGE_OF_CODE = """
+```console
+$ workers values orders:app > shop/values.yaml
+$ chartproof test
+$ chartproof diff --strict --changed-since HEAD
+$ chartproof test --update
+$ git diff -- tests
+```
+"""
 
 
 @pytest.fixture(scope="module")
@@ -90,8 +100,30 @@ def test_reader_gets_from_an_empty_folder_to_deploying_what_was_tested(
     app = read_files("guides/workers/without-the-chart.md")["orders.py"]
     (project / "orders.py").write_text(app)
     check_deployment(section(page, "Test the generated values"), project)
-    snapshots = project.glob("tests/shop/snapshots/prod/*")
-    assert any('print("booked", order' in file.read_text() for file in snapshots)
+    snapshots = [file.read_text() for file in project.glob("tests/shop/snapshots/prod/*")]
+    assert not any('print("booked", order' in text for text in snapshots)
+
+    git(project, "add", "--all")
+    git(project, "commit", "--message", "Add the app")
+    (project / "orders.py").write_text(app.replace('"booked"', '"saved"'))
+    outcomes = [*follow(AFTER_A_CHANGE_OF_CODE, project)]
+    assert [outcome.code for outcome in outcomes] == [0, 1, 0, 0, 0]
+    assert len(set(re.findall(r"secretName: \S+-worker-code-\w+", outcomes[-1].printed))) == 2
+    assert not any('"saved"' in outcome.printed for outcome in outcomes)
+
+
+def test_snapshots_of_an_empty_environment_leave_out_our_source(page: str, project: Path) -> None:
+    assert not any(check_page(section(page, "Name the chart"), project))
+    (project / "shop/chartproof.yaml").write_text("chart: rabbitmq-workers")
+    (project / "shop/values-prod.yaml").touch()
+
+    steps = "```console\n$ chartproof dependencies\n$ chartproof test --update\n```"
+    assert [outcome.code for outcome in follow(steps, project)] == [0, 0]
+
+    files = project.glob("tests/shop/snapshots/prod/*")
+    lines = sum(file.read_text().count("\n") for file in files)
+    print(f"\n{lines} lines of snapshots")
+    assert 1000 < lines < 3200
 
 
 def test_wrapper_chart_for_argo_cd_and_flux_gets_its_nested_values(

@@ -20,6 +20,7 @@ from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.app import App
 from rabbitmq_workers.app_loading import check_app
+from rabbitmq_workers.capture import Capture, as_message, as_received
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.delivery import Outcome
@@ -33,7 +34,6 @@ from rabbitmq_workers.message import Body, Message, Outgoing
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
-from rabbitmq_workers.testing.capture import Capture, as_message, as_received
 from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 
 TAG = "consumer"

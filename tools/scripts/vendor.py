@@ -1,7 +1,6 @@
 """Generates the chart's copy of the workers and all pinned dependencies, for `make vendor`."""
 
 import argparse
-import ast
 import io
 import re
 import tarfile
@@ -32,10 +31,8 @@ WITHOUT_HASHES = (CONSTRAINTS, POETRY_CONSTRAINTS)
 MUST_MATCH_POD_PINS = (IMAGE_PINS, CONSTRAINTS)
 """These files repeat the versions in PINS, so that pods, the image and the tests all agree."""
 
-VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
-"""The code of `workers values`. The archive leaves it out, because no pod runs that command."""
-IN_HELP = (APPS / "rabbitmq_workers/options.py", APPS / "rabbitmq_workers/cli")
-"""The code whose docstrings `--help` prints."""
+FOLDERS_NOT_IN_PODS = (APPS / "rabbitmq_workers/cli/values", APPS / "rabbitmq_workers/testing")
+"""The archive leaves out `workers values` and MemoryBroker, so that it fits its ConfigMap."""
 NOT_NEEDED_IN_PODS = {"packaging", "watchfiles"}
 # Pure Python, or CPython 3.15 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(
@@ -66,8 +63,8 @@ def source_files() -> dict[str, bytes]:
         *APPS.glob("rabbitmq_workers/**/*.py"),
         *APPS.glob("sample_workers/*.py"),
     ]
-    paths = [path for path in paths if not path.is_relative_to(VALUES_COMMAND)]
-    files = {path.relative_to(APPS).as_posix(): read_for_pods(path) for path in paths}
+    paths = [path for path in paths if not any(map(path.is_relative_to, FOLDERS_NOT_IN_PODS))]
+    files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
 
     # This metadata tells pip that the package is installed, and which dependencies it accepts.
     version = read_project()["version"]
@@ -76,21 +73,6 @@ def source_files() -> dict[str, bytes]:
     files[f"rabbitmq_workers-{version}.dist-info/METADATA"] = "\n".join([*lines, ""]).encode()
 
     return files
-
-
-def read_for_pods(path: Path) -> bytes:
-    """Return a module with empty docstrings, to fit the ConfigMap. Each line keeps its number."""
-    source = path.read_bytes()
-    if any(map(path.is_relative_to, IN_HELP)):
-        return source
-
-    lines = source.split(b"\n")
-    for node in ast.walk(ast.parse(source)):
-        match node:
-            case ast.Expr(value=ast.Constant(value=str()), end_lineno=int(last)):
-                empty = b" " * node.col_offset + b'""'
-                lines[node.lineno - 1 : last] = [empty, *[b""] * (last - node.lineno)]
-    return b"\n".join(lines)
 
 
 def archived_files() -> dict[str, bytes]:

@@ -13,6 +13,7 @@ from typing import Any, Self, Unpack, overload
 from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App
 from rabbitmq_workers.app_loading import check_app, wrap_functions
+from rabbitmq_workers.capture import Capture, Routed, as_message
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
@@ -29,7 +30,6 @@ from rabbitmq_workers.testing.caller import (
     find_running_loop,
     is_in_handler,
 )
-from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
 from rabbitmq_workers.testing.producer import Source, run_source
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
@@ -110,7 +110,7 @@ class MemoryBroker:
 
         knows_queues = bool(self._app.queues or queues)
         self._topology = Topology(self._app, queues)
-        self._capture = Capture(self._topology if knows_queues else None)
+        self._capture = Capture(self._topology.route if knows_queues else None)
         if eager:
             self._capture.after_send = self._after_send
             self._capture.after_send_async = self._after_send_async

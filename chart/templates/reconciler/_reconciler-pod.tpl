@@ -23,13 +23,12 @@ Usage: the first ConfigMap's name
 
 {{/*
 The code, as a ConfigMap's data. A key can't hold a slash, so reconciler.codeVolume restores the paths.
-Docstrings are emptied, because they would take room in the release's Secret.
 Usage: dict "root" $ "packages" GLOB
 */}}
 {{- define "rabbitmq-workers.reconciler.code" -}}
 {{- range $path, $bytes := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
 {{ trimPrefix "admin/" $path | replace "/" "." }}: |
-  {{- regexReplaceAll `(?ms)^( *)"""\S.*?"""$` (toString $bytes) `$1""` | trim | nindent 2 }}
+  {{- toString $bytes | trim | nindent 2 }}
 {{- end }}
 {{- end -}}
 

@@ -1,19 +1,9 @@
-"""The ConfigMaps carry the reconciler's code as it is written, apart from its docstrings."""
-
-import ast
+"""The ConfigMaps carry the reconciler's code as it is written."""
 
 from devcluster import CHART
 
 
-def without_docstrings(source):
-    tree = ast.parse(source)
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant):
-            node.value.value = ""
-    return ast.dump(tree)
-
-
-def test_shipped_code_differs_from_its_source_only_in_docstrings(release):
+def test_shipped_code_is_its_source(release):
     folder = CHART / "charts/runtime/admin"
     shipped = {
         name: text
@@ -24,4 +14,4 @@ def test_shipped_code_differs_from_its_source_only_in_docstrings(release):
 
     for file in folder.rglob("*.py"):
         name = ".".join(file.relative_to(folder).parts)
-        assert ast.dump(ast.parse(shipped[name])) == without_docstrings(file.read_text()), name
+        assert shipped[name].strip() == file.read_text().strip(), name

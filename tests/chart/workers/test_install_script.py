@@ -28,6 +28,14 @@ from tests.support.wheels import index_folder, write_wheel
 pytestmark = pytest.mark.slow
 
 SCRIPT = CHART / "charts/runtime/installer/install.py"
+APP_THAT_PUBLISHES = """
+from rabbitmq_workers import App, publish
+
+app = App()
+app.consumer("orders")(lambda message: None)
+publish("captured", "orders")
+print("imported")
+"""
 PASSWORD = "p@ss/w0rd"
 Result = subprocess.CompletedProcess[str]
 
@@ -123,12 +131,29 @@ def image(index: Index, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "packages"
 
 
-@pytest.mark.parametrize("command", ["run", "produce", "publish", "dead", "dead redrive"])
-def test_help_in_a_pod_is_complete(image: Path, command: str) -> None:
-    words = [*command.split(), "--help"]
-    in_a_pod = subprocess.check_output([image / "bin/workers", *words], env={})
-    complete = subprocess.check_output([sys.executable, "-m", "rabbitmq_workers", *words], env={})
-    assert in_a_pod == complete
+@pytest.mark.parametrize(
+    ("words", "expected"),
+    [
+        (["dead", "list"], "Can't reach the broker"),
+        (["trigger", "shop:app", "absent"], "shop:app has no periodic handler"),
+    ],
+    ids=["dead", "trigger"],
+)
+def test_commands_that_inspect_an_app_work_without_the_test_helpers(
+    image: Path, tmp_path: Path, words: list[str], expected: str
+) -> None:
+    (tmp_path / "shop.py").write_text(APP_THAT_PUBLISHES)
+    env = {"MQ_HANDLER": "shop:app", "MQ_URL": "amqp://me:secret@127.0.0.1:1"}
+    command = [image / "bin/workers", *words]
+
+    result = subprocess.run(
+        command, env=env, cwd=tmp_path, capture_output=True, text=True, check=False
+    )
+
+    assert "imported" in result.stderr
+    assert expected in result.stderr
+    assert "Traceback" not in result.stderr
+    assert not (image / "site-packages/rabbitmq_workers/testing").exists()
 
 
 def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) -> None:

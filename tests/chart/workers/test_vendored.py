@@ -1,6 +1,5 @@
 """The chart's copy of `workers` matches apps/, and the pins match the declared dependencies."""
 
-import ast
 import re
 from pathlib import Path
 
@@ -22,17 +21,10 @@ def test_archive_has_the_files_of_apps() -> None:
     assert not different, STALE
 
 
-def test_archived_code_differs_only_in_docstrings_and_keeps_its_line_numbers() -> None:
-    def statements(source):
-        return [
-            (type(node), node.lineno, node.id if isinstance(node, ast.Name) else None)
-            for node in ast.walk(ast.parse(source))
-            if isinstance(node, ast.stmt | ast.expr)
-        ]
-
-    for name, content in vendor.source_files().items():
+def test_archived_code_is_as_it_is_written() -> None:
+    for name, content in vendor.archived_files().items():
         if name.endswith(".py"):
-            assert statements(content) == statements((vendor.APPS / name).read_bytes()), name
+            assert content == (vendor.APPS / name).read_bytes(), name
 
 
 @each_file

@@ -32,7 +32,7 @@ spec:
           annotations:
             checksum/address: c9554a1f7f2001350c0d5a3fafe919e47e73af1f99e13e0d8d70282fa004d73d
             checksum/configmap: a58426b980e8f37852d11ad45bfb1cf7e472ca56c0dff1f45b924071f3e6ada7
-            checksum/installer: c6ac7fed2a130cb8f5e810b4e37195e4975bba3538c0fd4dd8274f1dd09a15b7
+            checksum/installer: '<masked>'
             config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
             sidecar.istio.io/nativeSidecar: 'true'
           labels:

@@ -15,7 +15,6 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.errors import PublishError
 from rabbitmq_workers.message import Body, Message
-from rabbitmq_workers.testing.topology import Topology
 
 
 class Routed(NamedTuple):
@@ -29,14 +28,14 @@ class Routed(NamedTuple):
 class Capture:
     """Stands in for the broker connection of every Publisher, within a `with` block.
 
-    Without a topology it confirms every message.
+    `route` returns a message's queues, or raises PublishError. By default, nothing is refused.
     """
 
     stall_reason = ""
     blocked = False
 
-    def __init__(self, topology: Topology | None = None) -> None:
-        self._topology = topology
+    def __init__(self, route: Callable[[Publication], list[str]] | None = None) -> None:
+        self._route = route
         self.messages: list[Message] = []
         """In the order of publishing, each with its exchange and routing key."""
         self.routed: deque[Routed] = deque()
@@ -70,7 +69,7 @@ class Capture:
                 publication.confirm.answer()
 
     def _keep(self, publication: Publication) -> None:
-        queues = self._topology.route(publication) if self._topology else []
+        queues = self._route(publication) if self._route else []
 
         sent = copy.copy(publication.message.properties)
         if sent.headers:
