@@ -157,7 +157,7 @@ def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_
     batch = tmp_path / "batch.yaml"
     batch.write_text(yaml.safe_dump(batches.GATED_BATCH))
     client.upgrade("users.app.password=one", "-f", batch)
-    batches.start_run(client, "import-1")
+    script = batches.start_script(client, queue="-")
 
     client.delete_pods(batches.wait_for_line(client, "at the gate"))
     changes = "users.app.password=two,queues.audit=null,workers.batch.logLevel=debug"
@@ -170,13 +170,13 @@ def test_upgrade_and_rollback_by_helm_3_change_users_and_policies_and_repeat_no_
 
     replacement = batches.wait_for_line(client, "at the gate")
     client.kubectl("exec", replacement, "--container=batch", "--", "touch", batches.GATE)
-    batches.wait_for_run(client, "import-1", "Complete")
+    assert script.wait(timeout=300) == 0
 
     client.helm("rollback", "--wait", "--timeout=10m")
     broker = client.broker()
     assert (broker["users"]["app"], broker["policies"]["audit"]) == (["one"], {"message-ttl": 3000})
     assert broker["bound"] == []
-    assert batches.runs(client) == ["import-1"]
+    assert len(batches.runs(client)) == 1
     code, output = client.in_reconciler("-m", "admin", "wait-empty", "rows", "--timeout=0")
     assert (code, "Messages may still be unhandled" in output) == (1, True), output
     assert batches.take_ids(client) == {"first": 2, "last": 1}

@@ -79,8 +79,21 @@ def test_values_make_the_cron_job_that_the_commands_name(render: Render) -> None
         for values in (batch, merge(batch, nightly))
     )
 
-    assert set(re.findall(r"cronjob/(\S+)", PAGE)) == {by_hand.name}
+    assert set(re.findall(r"(?m)^sh run-batch.sh (\S+)", PAGE)) == {by_hand.name}
     assert [each.body["spec"]["suspend"] for each in (by_hand, scheduled)] == [True, False]
+
+
+def test_values_of_the_commands_make_the_cron_jobs_that_the_django_guide_names(render):
+    django = read_page("guides/workers/django.md")
+    files = read_files("guides/workers/django.md")
+    values = yaml.safe_load(FILES["command.yaml"])
+    for name in ("commands.yaml", "source.yaml"):
+        values = merge(values, yaml.safe_load(files[name]))
+
+    names = {each.name for each in render(values, RenderOptions(release="demo")).of_kind("CronJob")}
+
+    started = re.findall(r"(?m)^sh run-batch.sh (\S+)", django)
+    assert names == {*started, "demo-rabbitmq-workers-all-receipts"}
 
 
 @pytest.mark.needs("broker")

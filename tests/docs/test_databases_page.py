@@ -69,9 +69,10 @@ DATABASES = {"default": {
 OWN_FILES = DJANGO_PROJECT | {
     "imports/__init__.py": "",
     "reports/__init__.py": "",
+    "receipts/__init__.py": "",
     "store/settings.py": DJANGO_PROJECT["store/settings.py"]
     + """\
-INSTALLED_APPS += ["imports", "reports"]
+INSTALLED_APPS += ["imports", "reports", "receipts"]
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 EMAIL_BACKEND = "store.mail.Backend"
 """,
@@ -344,7 +345,7 @@ def shop(tmp_path: Path, postgres: Postgres, broker: Broker) -> Iterator[Shop]:
     own = copy.copy(broker)
     own.vhost = uuid4().hex
     broker.add_vhost(own.vhost)
-    for name in ("orders", "mail", "imports", "reports", "reports.failures"):
+    for name in ("orders", "mail", "imports", "reports", "reports.failures", "receipts"):
         own.declare(name, x_queue_type="quorum")
         own.declare(f"{name}.dead")
     with own.channel() as channel:
@@ -416,6 +417,22 @@ def test_django_task_that_is_sent_after_an_insert_finds_its_row(django_shop: Sho
 
     assert worker.stop() == 0
     assert worker.find("failed") == []
+
+
+def test_management_command_and_source_each_send_a_task_for_every_row(
+    django_shop: Shop, postgres: Postgres
+) -> None:
+    postgres.execute("insert into orders select generate_series(1, 30), 'cup'")
+    source = yaml.safe_load(RECIPES["source.yaml"])["workers"]["all-receipts"]
+    django_shop.environment["MQ_RATE"] = str(source["rate"])
+
+    django_shop.python("-m", "django", "receipts", "--first-id=21")
+    django_shop.python("-m", "rabbitmq_workers", "produce", source["source"], source["queue"])
+
+    django_shop.start()
+    wait_until(lambda: len(django_shop.mails()) == 40)
+    expected = [f"Receipt {number}" for number in [*range(21, 31), *range(1, 31)]]
+    assert django_shop.mails() == expected
 
 
 def test_django_connection_is_closed_after_a_task_unless_the_settings_keep_it(

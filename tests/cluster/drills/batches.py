@@ -228,7 +228,7 @@ def test_guide_runs_a_batch_by_hand_with_a_parameter_and_on_a_schedule_and_never
 ) -> None:
     client = ReleaseClient(user.target)
     files = read_files("guides/workers/batches.md")
-    for file in ("backfill.py", "batch.yaml", "nightly.yaml"):
+    for file in ("backfill.py", "batch.yaml", "nightly.yaml", "run-batch.sh"):
         (user.folder / file).write_text(files[file])
     (user.folder / "shop.py").write_text(HANDLER)
     # Code can't ship a database, so the source creates the guide's in its pod.
@@ -239,8 +239,7 @@ def test_guide_runs_a_batch_by_hand_with_a_parameter_and_on_a_schedule_and_never
 
     [deploy] = scripts("Deploy it")
     deploy += f" -f {worker_image_values(user.target.cluster)}"
-    first, second = scripts("Start a run")
-    wait = scripts("Wait for a run")[0]
+    with_parameter = scripts("Start a run")[1]
 
     def booked() -> Counter[int]:
         log = user.run(f"kubectl logs deploy/{FULLNAME}-consumer")
@@ -248,18 +247,15 @@ def test_guide_runs_a_batch_by_hand_with_a_parameter_and_on_a_schedule_and_never
 
     user.run(deploy)
     assert batches.runs(client, "producer") == []
-    user.run(first)
-    print(user.run(wait.replace("import-2", "import-1")))
+    assert '"confirmed": 100' in user.run(with_parameter.removesuffix(" FIRST_ID=1000"))
     assert booked() == Counter(range(910, 1010))
-    assert '"confirmed": 100' in user.run("kubectl logs --follow job/import-1")
 
     user.run(f"{deploy} --set producer.logLevel=debug")
     user.run("helm rollback demo --wait")
-    assert batches.runs(client, "producer") == ["import-1"]
+    assert len(batches.runs(client, "producer")) == 1
     assert booked().total() == 100
 
-    user.run(second)
-    user.run(wait)
+    user.run(with_parameter)
     assert booked() == Counter(range(910, 1010)) + Counter(range(1000, 1010))
 
     due = datetime.now(UTC) + timedelta(minutes=1)
@@ -328,7 +324,6 @@ def test_run_that_spans_an_upgrade_of_the_code_finishes_unless_its_pod_is_replac
     why = user.run(scripts("When a run fails")[0])
     print(why)
     assert "An upgrade or a rollback has replaced the code of this run" in why
-    user.run(scripts("Wait for a run")[0], code=1)
 
     # An edit of the pod makes the kubelet update its volumes now.
     client.kubectl("annotate", "pods", "--selector=job-name=kept", "example.com/refresh=now")

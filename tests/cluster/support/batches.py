@@ -1,11 +1,15 @@
 """The runs of a batch on the cluster: their pods, and the messages that they have published."""
 
 import json
+import os
+import subprocess
 from collections import Counter
 
 from devcluster.release.watch import Watch, name
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import wait_for
+from tests.support.guide import read_files
+from tests.support.tools import KUBECTL
 
 PODS = "app.kubernetes.io/component=batch"
 GATE = "/tmp/open"  # noqa: S108 - in the pod
@@ -42,6 +46,19 @@ print(json.dumps([each["properties"]["message_id"] for each in json.loads(body)]
 def start_run(client: ReleaseClient, run: str, worker: str = "batch") -> None:
     """Start a run of a worker's CronJob."""
     client.kubectl("create", "job", run, f"--from={client.resource('cronjob', worker)}")
+
+
+def start_script(client: ReleaseClient, queue: str) -> subprocess.Popen[bytes]:
+    """Start a run of the worker `batch` with the script in the guide."""
+    script = read_files("guides/workers/batches.md")["run-batch.sh"]
+    cron_job = client.resource("cronjob", "batch").partition("/")[2]
+    variables = {
+        "PATH": f"{KUBECTL.path().parent}:{os.environ['PATH']}",
+        "KUBECONFIG": str(client.target.cluster.kubeconfig),
+        "NAMESPACE": client.target.namespace,
+    }
+    command = ["sh", "-c", script, "run-batch.sh", cron_job, queue]
+    return subprocess.Popen(command, env=os.environ | variables)
 
 
 def runs(client: ReleaseClient, worker: str = "batch") -> list[str]:
