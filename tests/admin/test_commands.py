@@ -91,6 +91,13 @@ def test_wait_prints_deletions_first_abbreviates_each_kind_and_doctor_lists_all(
     assert shown == ["user"] * 10 + ["queue bound"] + ["queue new"] * 3
     assert "Those are 10 of 15 deletions. To see all: kubectl exec deploy/" in output
     assert "Those are 3 of 4 warnings. To see all: kubectl exec deploy/" in output
+    assert "by mistake, such as through a forgotten values file, roll back" in output
+    assert "upgrade again" not in output
+    _, after_a_rollback = deployment.pod.run("wait", "--report-only")
+    assert ("10 of 15 deletions" in after_a_rollback, "mistake" in after_a_rollback) == (
+        True,
+        False,
+    )
     findings = doctor(deployment, monkeypatch).findings
     assert sum(finding.code == "deleted" for finding in findings) == 15
 

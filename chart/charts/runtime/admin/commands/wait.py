@@ -41,7 +41,7 @@ MATCH_GRACE = 30.0
 def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None:
     """Like `wait_for_release`, but never fail: a failed hook leaves `pending-rollback`."""
     try:
-        if wait_for_release(settings, rollout, timeout):
+        if wait_for_release(settings, rollout, timeout, is_rollback=True):
             return
     except Exception as error:
         show(f"not checked: whether the broker matches the values ({describe_error(error)})")
@@ -49,7 +49,9 @@ def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None
     show("The rollback waits no longer, and the reconciler keeps trying. Check it with `doctor`.")
 
 
-def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bool:
+def wait_for_release(
+    settings: Settings, rollout: Rollout, timeout: float, *, is_rollback: bool = False
+) -> bool:
     """Wait for the rollout, and then until the broker matches the values. Return success."""
     deadline = monotonic() + timeout
     while (pending := rollout.pending_hosts()) and monotonic() < deadline:
@@ -57,15 +59,16 @@ def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bo
 
     findings = rollout.findings(pending, timeout)
     if any(finding.severity == "error" for finding in findings):
-        _show_briefly(revision_status(settings).findings, settings)
+        _show_briefly(revision_status(settings).findings, settings, is_rollback)
         show_findings(findings)
         return False
 
     show_findings(findings)
-    return wait_for_match(settings, max(round(deadline - monotonic()), min(timeout, MATCH_GRACE)))
+    remaining = max(round(deadline - monotonic()), min(timeout, MATCH_GRACE))
+    return wait_for_match(settings, remaining, is_rollback)
 
 
-def wait_for_match(settings: Settings, timeout: float) -> bool:
+def wait_for_match(settings: Settings, timeout: float, is_rollback: bool = False) -> bool:
     """Wait until the broker matches this revision, print the findings, and return whether it does.
 
     Gives up on a refusal, or after `timeout` seconds.
@@ -80,12 +83,12 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
             break
         sleep(POLL_INTERVAL)
 
-    _show_briefly(status.findings, settings)
+    _show_briefly(status.findings, settings, is_rollback)
     show(_verdict(status, timeout))
     return not status.drift
 
 
-def _show_briefly(findings: list[Finding], settings: Settings) -> None:
+def _show_briefly(findings: list[Finding], settings: Settings, is_rollback: bool) -> None:
     """Print the first findings of each kind, and count them if there are more."""
     reconciler = urlsplit(settings.reconciler_url).hostname
     doctor = f"kubectl exec deploy/{reconciler} -- python3 -m admin doctor"
@@ -95,6 +98,8 @@ def _show_briefly(findings: list[Finding], settings: Settings) -> None:
         show_findings(selected[:limit])
         if len(selected) > limit:
             show(f"Those are {limit} of {len(selected)} {kind}. To see all: {doctor}")
+        if kind == "deletions" and selected and not is_rollback:
+            show("If they left by mistake, such as through a forgotten values file, roll back.")
 
 
 def _kind(finding: Finding) -> str:

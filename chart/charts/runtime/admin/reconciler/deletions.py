@@ -10,7 +10,6 @@ from admin.topology.plan import Change
 
 LISTED_SECONDS = 3600
 SHARED_ROLE = "worker"
-STEP = "If that is a mistake, such as a forgotten values file, roll back."
 
 
 class DeletionLog:
@@ -30,8 +29,7 @@ class DeletionLog:
         for key, when in sorted(self._deleted_at.items()):
             if time() - when < LISTED_SECONDS:
                 message = f"deleted at {strftime('%H:%M', gmtime(when))} UTC: it left the values"
-                step = "" if findings else STEP
-                findings.append(Finding("warning", DELETED, str(key), message, step))
+                findings.append(Finding("warning", DELETED, str(key), message))
         return findings
 
 

@@ -57,7 +57,7 @@ def _kept_finding(
     sources = list_briefly(sorted({binding.source for binding in bindings}))
     values = sorted({binding.value for binding in bindings if binding.value})
     message = f"its bindings to {sources} left the values, but still bring it messages"
-    step = "If a values file is missing, upgrade again with it."
+    step = "If an upgrade lacked a values file, roll that upgrade back."
     if all(binding.value for binding in bindings):
         step += f" To unbind, set {' and '.join(values)} to {{}} in a values file"
     else:
