@@ -21,6 +21,7 @@ from prometheus_client import REGISTRY
 from devcluster.host.forward import free_ports
 from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
+from rabbitmq_workers.cli.values.pyproject import find_index_url
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import MemoryBroker
 from scripts.vendor import POETRY_CONSTRAINTS
@@ -53,7 +54,12 @@ NEEDS_LIBRARY = 'dependencies = ["own-library"]\n'
 # Each project needs own-library, which is only at {url}.
 EXPORTED_PROJECTS = {
     "uv source": NEEDS_LIBRARY + '[tool.uv.sources]\nown-library.url = "{wheel}"',
-    "uv index": NEEDS_LIBRARY + '[[tool.uv.index]]\nurl = "{url}"',
+    "uv index": NEEDS_LIBRARY
+    + """
+        [tool.uv]
+        index = [{{name = "own", url = "{url}"}}]
+        sources.own-library.index = "own"
+    """,
     "uv own extra": """
         dependencies = ["shop[all]"]
         optional-dependencies.all = ["own-library @ {wheel}"]
@@ -65,7 +71,12 @@ EXPORTED_PROJECTS = {
         dynamic.dependencies.file = "packages.txt"
     """,
     "poetry table": NEEDS_LIBRARY + '[tool.poetry.dependencies]\nown-library.url = "{wheel}"',
-    "poetry index": NEEDS_LIBRARY + '[[tool.poetry.source]]\nname = "own"\nurl = "{url}"',
+    "poetry index": NEEDS_LIBRARY
+    + """
+        [tool.poetry]
+        source = [{{name = "own", url = "{url}"}}]
+        dependencies.own-library.source = "own"
+    """,
 }
 # The gauges that are registered only when a producer or a consumer starts.
 LATE_GAUGES = {
@@ -296,6 +307,7 @@ def test_refused_project_ships_its_library_after_the_export_that_the_error_names
 
     line = "own-library==1.0" if project.endswith("index") else f"own-library @ {wheel}"
     assert line in collect(tmp_path).files["requirements.txt"]
+    assert find_index_url(tmp_path) == (url if project.endswith("index") else "")
 
 
 def test_documented_metrics_are_the_exported_ones() -> None:

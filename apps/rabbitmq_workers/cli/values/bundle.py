@@ -11,7 +11,6 @@ import stat
 import subprocess
 import tempfile
 from collections.abc import Callable, Collection, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from importlib.util import decode_source
 from pathlib import Path, PurePosixPath
@@ -156,7 +155,7 @@ def collect(
         elif is_dependency_list(path):
             refuse_credentials(path, text)
 
-    if (folder / PYPROJECT).is_file():
+    if REQUIREMENTS not in bundle.files and (folder / PYPROJECT).is_file():
         _add_pyproject(bundle, folder)
 
     _check_size(bundle.files)
@@ -164,14 +163,7 @@ def collect(
 
 
 def _add_pyproject(bundle: Bundle, folder: Path) -> None:
-    """Generate requirements.txt, unless the folder has its own. Raises ConfigError."""
-    if REQUIREMENTS in bundle.files:
-        # An unreadable pyproject.toml is no error when requirements.txt exists.
-        with suppress(ConfigError):
-            # Still warn about indexes: a requirements.txt that uv exported doesn't name them.
-            bundle.warnings += [warning for warning, _ in pyproject.find_indexes(folder)]
-        return
-
+    """Generate requirements.txt. Raises ConfigError."""
     text, warnings = pyproject.copy_dependencies(folder)
     if text:
         bundle.files[REQUIREMENTS] = text

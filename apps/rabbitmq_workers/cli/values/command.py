@@ -13,7 +13,7 @@ from rabbitmq_workers.lazy_imports import find_unimported
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
-lazy from rabbitmq_workers.cli.values import bundle
+lazy from rabbitmq_workers.cli.values import bundle, pyproject
 lazy from rabbitmq_workers.cli.values.generate import chart_values, dump
 lazy from rabbitmq_workers.cli.values.requirements import (
     LOCK_FILES,
@@ -40,6 +40,7 @@ def values(arguments: argparse.Namespace) -> Exit:
     The code consists of your Python files, except for tests, hidden files, virtual environments and
     files that git ignores. To add other files, pass --include. The pods install requirements.txt,
     or else the dependencies in pyproject.toml. The command lists these files on standard error.
+    If your project names a package index, the values have its URL, without credentials.
 
     Keep your own values, such as replicas, in a second file. You can then check whether the saved
     values are up to date: workers values shop:app | diff - shop.yaml
@@ -57,6 +58,10 @@ def values(arguments: argparse.Namespace) -> Exit:
     if folders := imports.python_path(files or {}):
         document["workerDefaults"]["env"] = {"PYTHONPATH": ":".join(folders)}
 
+    needs_index = files and REQUIREMENTS in files and not arguments.no_package_index
+    if needs_index and (url := pyproject.find_index_url(Path.cwd())):
+        document["workerDefaults"]["packageIndex"] = {"url": url}
+
     header = bundle.HEADER + _format_options(arguments)
     # Helm reads UTF-8, whatever the terminal's encoding is.
     sys.stdout.buffer.write(f"{header}\n{dump(document)}".encode())
@@ -67,6 +72,8 @@ def _format_options(arguments: argparse.Namespace) -> str:
     words = [arguments.app]
     if arguments.per_queue:
         words.append("--per-queue")
+    if arguments.no_package_index:
+        words.append("--no-package-index")
     if arguments.no_code:
         words.append("--no-code")
     else:
@@ -129,6 +136,11 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         "--per-queue",
         action="store_true",
         help="give each queue its own Deployment, so that you can scale the queues separately",
+    )
+    command.add_argument(
+        "--no-package-index",
+        action="store_true",
+        help="leave out the project's package index, because your own values set one",
     )
     code = command.add_mutually_exclusive_group()
     code.add_argument(

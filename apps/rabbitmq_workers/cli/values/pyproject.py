@@ -1,12 +1,15 @@
-"""Copies the dependencies of a pyproject.toml into the requirements.txt that pods install.
+"""Reads a project's dependencies and its package index, from which the pods install.
 
 pip ignores the settings of tools such as uv. If such a setting says where a package comes from,
-pods would install whatever has that name on PyPI. So that project must export a requirements.txt.
+pods would install whatever has that name on PyPI. So the values must name the project's index, and
+a project with other sources must export a requirements.txt.
 """
 
+import re
 import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +20,6 @@ from rabbitmq_workers.cli.values.requirements import LOCK_FILES, PYPROJECT, REQU
 from rabbitmq_workers.errors import ConfigError
 
 OUR_NAME = "rabbitmq-workers"
-RUN_PDM = f"Run `pdm export --prod --no-hashes -o {REQUIREMENTS}`."
 RUN_POETRY = (
     f"Install poetry-plugin-export, and run `poetry export --without-hashes -o {REQUIREMENTS}`."
 )
@@ -26,13 +28,17 @@ RUN_UV = (
     f" -o {REQUIREMENTS}`."
 )
 
+PYPI = "https://pypi.org/simple"
+PLAIN_URL = re.compile(r"https?://[\w.-]+(:\d+)?(/[^\s@?#$]*)?")
+"""Has no room for a query, a variable, or the rest of a password that contains a slash."""
 UV_INDEX_KEYS = ("index", "index-url", "extra-index-url", "find-links")
 INDEX_SETTINGS = (
-    (PYPROJECT, "tool.poetry.source", RUN_POETRY),
-    (PYPROJECT, "tool.pdm.source", RUN_PDM),
-    ("pdm.toml", "pypi", RUN_PDM),
-    *((PYPROJECT, f"tool.uv.{key}", RUN_UV) for key in UV_INDEX_KEYS),
-    *(("uv.toml", key, RUN_UV) for key in UV_INDEX_KEYS),
+    (PYPROJECT, "tool.poetry.source"),
+    (PYPROJECT, "tool.pdm.source"),
+    ("pdm.toml", "pypi"),
+    ("Pipfile", "source"),
+    *((PYPROJECT, f"tool.uv.{table}{key}") for table in ("", "pip.") for key in UV_INDEX_KEYS),
+    *(("uv.toml", f"{table}{key}") for table in ("", "pip.") for key in UV_INDEX_KEYS),
 )
 
 
@@ -64,24 +70,46 @@ def copy_dependencies(folder: Path) -> tuple[str, list[str]]:
     return "".join(f"{line}\n" for line in lines), warnings
 
 
-def find_indexes(folder: Path) -> Iterator[tuple[str, str]]:
-    """Yield a warning for each setting that names an index, with its tool's export command."""
-    for root in _find_roots(folder):
-        for file, key, export in INDEX_SETTINGS:
-            if _read(root, key, file=file):
-                warning = (
-                    f"{file} sets {key}, which the pods ignore. Set workerDefaults.packageIndex.url"
-                    " to your index, or the pods install whatever has the same name on PyPI."
-                )
-                yield warning, export
+def find_index_url(folder: Path) -> str:
+    """Return the URL of the project's index without its login, or "" if that is PyPI.
+
+    Raises ConfigError unless one URL stands for all the project's settings. Errors quote no URL.
+    """
+    urls = set()
+    for root, (file, key) in product(_find_roots(folder), INDEX_SETTINGS):
+        for index in _list_indexes(_read(root, key, file=file)):
+            default = PYPI if str(index.get("name")).lower() == "pypi" else ""
+            url = re.sub(r"://[^/]*@", "://", str(index.get("url", default))).rstrip("/")
+            urls.add(url)
+
+            is_flat = index.get("format") == "flat" or index.get("type") == "find_links"
+            if is_flat or key.endswith("find-links") or not PLAIN_URL.fullmatch(url):
+                problem = "a location that the pods can't use as a package index"
+            elif index.get("explicit") or index.get("priority") == "explicit":
+                problem = "an explicit index, but the pods get all packages from one index"
+            elif len(urls) > 1:
+                problem = "one of several package indexes, but the pods use only one"
+            else:
+                continue
+            raise ConfigError(
+                f"{key} in {file} names {problem}. Set workerDefaults.packageIndex.url in your own"
+                " values to an index that has all your packages, and pass --no-package-index."
+            )
+
+    return min(urls - {PYPI}, default="")
+
+
+def _list_indexes(setting: Any) -> list[dict[str, Any]]:
+    """Return a table for each index in a setting: a URL, a list, a table or a table of tables."""
+    if isinstance(setting, list):
+        return [index for entry in setting for index in _list_indexes(entry)]
+    if isinstance(setting, dict):
+        tables = [table for table in (setting, *setting.values()) if isinstance(table, dict)]
+        return [table for table in tables if table.keys() & {"name", "url"}]
+    return [{"url": setting}] if setting else []
 
 
 def _refuse_other_origins(folder: Path, requirements: list[Requirement]) -> None:
-    for warning, export in find_indexes(folder):
-        raise ConfigError(
-            f"{warning} The pods also need a {REQUIREMENTS} without any --index-url line. {export}"
-        )
-
     if names := _read_names(folder, "tool.poetry.dependencies") - {"python"}:
         found = f"{PYPROJECT} lists {min(names)} in tool.poetry.dependencies"
         raise ConfigError(f"{found}, which the pods can't read. {RUN_POETRY}")

@@ -59,41 +59,8 @@ def test_source_of_a_package_that_pods_do_not_need_is_accepted(tmp_path: Path) -
     assert installed(code) == [Requirement("a")]
 
 
-@pytest.mark.parametrize(
-    ("file", "text", "tool"),
-    [
-        ("pyproject.toml", '[[tool.uv.index]]\nurl = "https://hunter2@a"', "uv"),
-        ("pyproject.toml", '[tool.uv]\nindex-url = "https://a"', "uv"),
-        ("pyproject.toml", '[tool.uv]\nextra-index-url = ["https://a"]', "uv"),
-        ("pyproject.toml", '[tool.uv]\nfind-links = ["wheels"]', "uv"),
-        ("uv.toml", '[[index]]\nurl = "https://a"', "uv"),
-        ("pyproject.toml", '[[tool.poetry.source]]\nurl = "https://a"', "poetry"),
-        ("pyproject.toml", '[[tool.pdm.source]]\nurl = "https://a"', "pdm"),
-        ("pdm.toml", '[pypi.own]\nurl = "https://a"', "pdm"),
-    ],
-)
-def test_own_index_is_refused_and_still_gets_a_warning_after_the_export(
-    tmp_path: Path, file: str, text: str, tool: str
-) -> None:
-    (tmp_path / "pyproject.toml").write_text(project("a"))
-    with (tmp_path / file).open("a") as settings:
-        settings.write(text)
-
-    with pytest.raises(ConfigError, match=f"^{file} .*packageIndex.url.*`{tool} export") as error:
-        collect(tmp_path)
-    assert "hunter2" not in str(error.value)
-
-    (tmp_path / "requirements.txt").write_text("a==1")
-    (warning,) = collect(tmp_path).warnings
-    assert "workerDefaults.packageIndex.url" in warning
-
-
-@pytest.mark.parametrize(
-    "settings", [UV + "a = {workspace = true}", '[[tool.uv.index]]\nurl = "https://a"']
-)
-def test_origin_in_a_parent_folder_is_refused_only_if_that_is_a_workspace(
-    tmp_path: Path, settings: str
-) -> None:
+def test_origin_in_a_parent_folder_is_refused_only_if_that_is_a_workspace(tmp_path: Path) -> None:
+    settings = UV + "a = {workspace = true}"
     member = tmp_path / "services/shop"
     member.mkdir(parents=True)
     for unrelated in (settings, "[broken"):
@@ -121,7 +88,6 @@ def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: s
 @pytest.mark.parametrize(
     ("text", "error"),
     [
-        ("[project", "can't be read as TOML"),
         (DYNAMIC, "has dynamic dependencies.*`uv export"),
         (project("my-shop[pdf]"), "its own extras.*`uv export"),
         ('[project]\ndependencies = "a"', "type str at project.dependencies. Change it to a list"),
