@@ -4,7 +4,7 @@ import re
 import subprocess
 import sys
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -48,6 +48,16 @@ revision, down_revision = {revision!r}, {parent!r}
 def upgrade():
     op.execute("create table {revision} (id integer)")
     op.execute("select pg_sleep(1)")
+"""
+URL_FROM_ENVIRONMENT = """\
+import os
+config.set_main_option("sqlalchemy.url", os.environ["DATABASE_URL"])
+"""
+FLASK_APP = """\
+import os, flask, flask_migrate, flask_sqlalchemy
+flask_app = flask.Flask(__name__)
+flask_app.config["SQLALCHEMY_DATABASE_URI"] = os.environ["DATABASE_URL"]
+flask_migrate.Migrate(flask_app, flask_sqlalchemy.SQLAlchemy(flask_app))
 """
 
 
@@ -95,21 +105,38 @@ def test_simultaneous_migrations_succeed_and_only_a_committed_order_is_published
     assert [body for _, body in queue.fetch(queue.queue)] == [b'{"id":2}']
 
 
-def create_alembic_project(folder: Path, url: str) -> None:
-    """Start from Alembic's own template, and follow the page."""
+def create_alembic_project(folder: Path) -> None:
+    """Start from Alembic's own template, with a URL that env.py sets."""
     init = [sys.executable, "-m", "alembic", "init", "migrations"]
     subprocess.run(init, cwd=folder, check=True, capture_output=True)
-    settings = folder / "alembic.ini"
-    settings.write_text(re.sub(r"(?m)^(sqlalchemy.url =).*", rf"\1 {url}", settings.read_text()))
-
+    line = "config = context.config\n"
+    replace_in(folder / "migrations/env.py", line, line + URL_FROM_ENVIRONMENT)
     migrate_script("With Alembic").write(folder)
 
-    with_lock = re.findall(r"(?s)```python\n(with context.*?)```", section(PAGE, "With Alembic"))[0]
-    without_lock = re.sub(r".*pg_advisory.*\n", "", with_lock)
-    online_call, locked_call = (textwrap.indent(it, " " * 8) for it in (without_lock, with_lock))
-    env = folder / "migrations/env.py"
-    assert online_call in env.read_text()
-    env.write_text(env.read_text().replace(online_call, locked_call))
+
+def create_flask_project(folder: Path) -> None:
+    """Start from Flask-Migrate's own template, and change the script as the page says."""
+    (folder / "web.py").write_text(FLASK_APP)
+    init = [sys.executable, "-m", "flask", "--app=web", "db", "init"]
+    subprocess.run(init, cwd=folder, check=True, capture_output=True)
+    migrate_script("With Alembic").write(folder)
+    replace_in(folder / "migrate.py", 'config = Config("alembic.ini")\n', snippet("from web"))
+
+
+def add_lock(folder: Path) -> None:
+    with_lock = textwrap.indent(snippet("with context"), " " * 8)
+    replace_in(folder / "migrations/env.py", re.sub(r".*pg_advisory.*\n", "", with_lock), with_lock)
+
+
+def snippet(start: str) -> str:
+    """Return the Python block of the Alembic recipe that starts with these words."""
+    (block,) = re.findall(rf"(?s)```python\n({start}.*?)```", section(PAGE, "With Alembic"))
+    return str(block)
+
+
+def replace_in(file: Path, old: str, new: str) -> None:
+    assert old in file.read_text()
+    file.write_text(file.read_text().replace(old, new))
 
 
 def add_migration(folder: Path, revision: str, parent: str | None) -> Path:
@@ -118,33 +145,55 @@ def add_migration(folder: Path, revision: str, parent: str | None) -> Path:
     return path
 
 
-def test_alembic_migrates_once_for_three_pods_and_lets_the_older_code_start(
-    postgres: Postgres, tmp_path: Path
+@pytest.mark.parametrize(
+    ("create_project", "tool"),
+    [
+        (create_alembic_project, "alembic"),
+        pytest.param(create_flask_project, "flask --app=web db", marks=pytest.mark.extended),
+    ],
+)
+def test_alembic_migrates_once_for_three_pods_and_skips_no_migration_after_a_rollback(
+    postgres: Postgres,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    create_project: Callable[[Path], None],
+    tool: str,
 ) -> None:
-    create_alembic_project(tmp_path, postgres.url.replace("postgresql:", "postgresql+psycopg:"))
+    monkeypatch.setenv("DATABASE_URL", postgres.url.replace("postgresql:", "postgresql+psycopg:"))
+    create_project(tmp_path)
+    add_lock(tmp_path)
     add_migration(tmp_path, "orders", None)
-    newest = add_migration(tmp_path, "invoices", "orders")
-    command = [sys.executable, "migrate.py"]
+    invoices = add_migration(tmp_path, "invoices", "orders")
 
-    def migrate() -> subprocess.CompletedProcess[str]:
-        return subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    def run(words: str, code: int = 0) -> str:
+        command = [sys.executable, *words.split()]
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert done.returncode == code, done.stdout + done.stderr
+        return done.stdout + done.stderr
 
-    pods = [subprocess.Popen(command, cwd=tmp_path) for _ in range(3)]
+    pods = [subprocess.Popen([sys.executable, "migrate.py"], cwd=tmp_path) for _ in range(3)]
     assert [pod.wait() for pod in pods] == [0, 0, 0]
     assert postgres.execute("select version_num from alembic_version") == [("invoices",)]
 
-    newest.unlink()
-    rolled_back = migrate()
-    assert rolled_back.returncode == 0, rolled_back.stderr
-    assert "Can't locate revision identified by 'invoices'" in rolled_back.stdout
+    invoices.unlink()  # A rollback.
+    assert "Can't locate revision identified by 'invoices'" in run("migrate.py")
+
+    refunds = add_migration(tmp_path, "refunds", "orders")  # A version after `git revert`.
+    assert "Restore the missing migration" in run("migrate.py", 1)
 
     add_migration(tmp_path, "invoices", "orders")
-    add_migration(tmp_path, "refunds", "orders")
-    two_heads = migrate()
-    assert two_heads.returncode == 1
-    assert "Multiple head revisions" in two_heads.stderr
+    assert "Multiple head revisions" in run("migrate.py", 1)
+
+    run(f"-m {tool} merge heads")
+    run("migrate.py")
+    assert postgres.execute("select * from refunds") == []
+    # The record is no table, which the next generated migration would drop.
+    tables = postgres.execute("select relname from pg_stat_user_tables order by 1")
+    assert tables == [("alembic_version",), ("invoices",), ("orders",), ("refunds",)]
+
+    for migration in {*refunds.parent.glob("*.py")} - {invoices, invoices.with_stem("orders")}:
+        migration.unlink()
+    assert "Not migrating" in run("migrate.py")
 
     postgres.stop()
-    without_database = migrate()
-    assert without_database.returncode == 1
-    assert "OperationalError" in without_database.stderr
+    assert "OperationalError" in run("migrate.py", 1)
