@@ -3,6 +3,7 @@
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
+from unittest.mock import Mock
 
 import pytest
 
@@ -52,13 +53,13 @@ UNHANDLED = {
 }
 """What the wait for each queue prints before it times out."""
 HANDLED = {
-    "test": (0, "the queues look empty, checking that they stay so\n"),
-    "failing": (1, "dead letters: 1. To list them by cause: workers dead list failing\n"),
+    "test": (0, "checking whether the queues are empty and unused\n"),
+    "failing": (1, "in its consumer's pod: workers dead list failing\n"),
     "failing --allow-dead-letters=1": (0, "No message is left in failing. Dead letters: 1.\n"),
     "failing orders --allow-dead-letters=1": (1, "(dead letters: 2, allowed: 1)"),
     "looping": (0, "not checked: whether messages of queue looping have failed"),
-    "foreign": (1, "dead letters: 1. To list them by cause: workers dead list foreign\n"),
-    "orders": (1, "workers dead list failed-orders --exact\n"),
+    "foreign": (1, "on your machine with the admin credentials: workers dead list foreign\n"),
+    "orders": (1, "with the admin credentials: workers dead list failed-orders --exact\n"),
     "mails": (0, "No message is left in mails. Dead letters: 0.\n"),
     "dropping": (0, "not checked: whether messages of queue dropping have failed"),
 }
@@ -66,7 +67,7 @@ HANDLED = {
 
 
 def test_only_queues_without_unhandled_or_failed_messages_pass(deployment, add_service):
-    consumer = {"queues": ["test", "retried"]}
+    consumer = {"queues": ["test", "retried", "failing", "orders"]}
     deployment.upgrade({"consumer": consumer, "queues": QUEUES, "exchanges": EXCHANGES})
     shop = add_service("shop")
     shop.upgrade(consuming("ready"))
@@ -102,6 +103,48 @@ def test_only_queues_without_unhandled_or_failed_messages_pass(deployment, add_s
         assert (code, text in output) == (expected_code, True), output
     code, output = shared.result()
     assert (code, output.splitlines()[-1]) == (0, "No message is left in ready. Dead letters: 0.")
+
+
+def test_rows_that_nobody_consumes_and_a_classic_queue_in_use_do_not_pass(deployment, add_service):
+    filled = {
+        "bound": {"bindings": {"amq.topic": ["#"]}},
+        "log": {"type": "stream", "bindings": {"amq.topic": ["#"]}},
+        "parked": {},
+    }
+    queues = filled | {name: {"type": "classic"} for name in ("busy", "once-used")}
+    workers = {"export": {"role": "producer", "queue": "elsewhere"}}
+    deployment.upgrade({"producer": {"queue": "tset"}, "workers": workers, "queues": queues})
+    shop = add_service("shop")
+    shop.upgrade(consuming("orders"))
+    for queue in ["tset", "elsewhere", "once-used", *filled]:
+        deployment.publish(queue, 3)
+
+    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+        channel = connection.channel()
+        channel.basic_qos(prefetch_count=1)
+        channel.basic_consume("elsewhere", Mock())
+        for queue in ("busy", "once-used"):
+            channel.basic_consume(queue, Mock(), auto_ack=True)
+        settings = deployment.pod.settings
+        wait_until(lambda: not Watch(settings, settings.release(), ["busy"]).poll())
+
+        with ThreadPoolExecutor(4) as pool:
+            wait = partial(pool.submit, deployment.pod.run, "wait-empty")
+            default, named, busy = wait(), wait("once-used"), wait("busy", "--timeout=0")
+            shared = pool.submit(shop.pod.run, "wait-empty")
+            while not busy.done():
+                channel.basic_publish("", "busy", b"")
+                connection.sleep(0.5)
+
+    code, output = default.result()
+    failed = [line.split(": ")[0] for line in output.splitlines() if line.startswith("queue ")]
+    assert (code, failed) == (1, ["queue bound", "queue tset"]), output
+    assert "not checked: queue elsewhere" in output
+    code, output = named.result()
+    assert (code, "not checked: queue tset" in output) == (0, True), output
+    code, output = busy.result()
+    assert (code, "queue busy is still in use" in output) == (1, True), output
+    assert shared.result()[0] == 0, shared.result()
 
 
 def test_message_that_comes_and_goes_between_two_polls_restarts_the_check(deployment):

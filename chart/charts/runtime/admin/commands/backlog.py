@@ -6,7 +6,7 @@ from admin.brokers.replicas import quorum_path
 from admin.commands.queues import CELERY_DELAY_PREFIX, HEALTHY_STATES, read_queues
 from admin.common.definitions import Key
 from admin.common.errors import AdminError
-from admin.common.management import Management, list_path
+from admin.common.management import Management, list_path, path
 from admin.common.settings import Release
 from admin.topology.objects import delay_queue_names
 
@@ -71,12 +71,12 @@ class Backlog:
         """Count the messages in each dead-letter queue of these queues."""
         return {dead: self.count(dead) for key in keys for dead in self.dead_letter_queues(key)}
 
-    def read_log_indexes(self, keys: Sequence[Key]) -> dict[Key, int]:
-        """Return the end of each Raft log, also for the delay and dead-letter queues."""
+    def read_activity(self, keys: Sequence[Key]) -> dict[Key, int]:
+        """Return numbers that grow as the queues are used, or their delay or dead-letter queues."""
         related = set(keys)
         for key in keys:
             related.update(self._delay_queues(key), self.dead_letter_queues(key))
-        return {key: self._log_index(key) for key in related if self.queues[key].type == "quorum"}
+        return {key: self._activity(key) for key in related}
 
     def _delay_queues(self, key: Key) -> list[Key]:
         """Return the queues whose messages return to a queue: ours, NAME.retry and Celery's."""
@@ -91,7 +91,12 @@ class Backlog:
         keys = (Key("queue", vhost, name) for name in names)
         return [key for key in keys if key in self.queues]
 
-    def _log_index(self, key: Key) -> int:
+    def _activity(self, key: Key) -> int:
+        """Return the end of a quorum queue's Raft log, or else the number of deliveries."""
+        if self.queues[key].type != "quorum":
+            row = self._api.get(path("queues", key.vhost, key.name))
+            return int(row.get("message_stats", {}).get("deliver_get", 0))
+
         replicas = self._api.get(f"{quorum_path(key)}/status")
         running = [row for row in replicas if row["Raft State"] in ("leader", "follower")]
         leaders = [row for row in running if row["Raft State"] == "leader"]
