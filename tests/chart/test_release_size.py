@@ -47,7 +47,7 @@ CONTENTS: dict[str, Callable[[], str]] = {
 Python modules take the most room, because the syntax check has another copy of them.
 """
 INCOMPRESSIBLE = ("base64.py", "base85.py", "chinese.py", "words.txt")
-"""These fill Helm's Secret before their ConfigMap, as docs/guides/chart/code.md says."""
+"""These fill Helm's Secret before their own, as docs/guides/chart/code.md says."""
 
 
 def as_files(text: str, kind: str) -> dict[str, str]:

@@ -7,6 +7,7 @@ from uuid import uuid4
 import pytest
 import yaml
 
+from chartproof.shell import run
 from tests.cluster.support import database
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.reader import FULLNAME, reader
@@ -60,11 +61,12 @@ FILL = {"role": "producer", "kind": "CronJob", "command": ["python", "manage.py"
 @pytest.fixture
 def user(cluster, tmp_path):
     """Provide a reader in a new project, beside an empty database."""
+    # Django formats the whole folder with Black, so the link to our chart must come later.
     (tmp_path / "project").mkdir()
+    run([sys.executable, "-m", "django", "startproject", "store", tmp_path / "project"])
     user = reader(cluster, f"django-{uuid4().hex[:8]}", tmp_path / "project")
     database.start_database(ReleaseClient(user.target), tmp_path)
 
-    user.run(f"{sys.executable} -m django startproject store .")
     recipes = {name: text for name, text in RECIPES.items() if name.startswith(COPIED)}
     for name, text in (recipes | OWN_FILES).items():
         text = text.replace("from django.core.mail import send_mail", SEND_MAIL)

@@ -29,7 +29,7 @@ lazy from rabbitmq_workers.cli.values import pyproject
 
 KIB = 1024
 MAX_CODE_BYTES = 248 * KIB
-"""The most JSON that fits into the code's ConfigMap. The chart's checks/_code.tpl says why."""
+"""The most JSON that fits into the code's Secret. The chart's checks/_code.tpl says why."""
 BYTES_PER_FILE = 13
 """The hash in a file's key, two quotes, a colon and a comma."""
 HEADER = "# From: workers values "
@@ -109,7 +109,7 @@ def collect(
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `output` never
     ships. Raises ConfigError if git fails, if something that was asked for or imported can't ship,
-    if the pods would refuse the requirements, or if the files don't fit into their ConfigMap.
+    if the pods would refuse the requirements, or if the files don't fit into their Secret.
     """
     folder = folder.resolve()
     bundle = Bundle()
@@ -381,7 +381,7 @@ def _read_text(file: Path, status: os.stat_result, decode: Callable[[bytes], str
     if not stat.S_ISREG(status.st_mode):
         raise _CannotShipError("it is not a regular file")
     if status.st_size > 1024 * KIB:
-        raise _CannotShipError("it is larger than the 1 MiB that a ConfigMap holds")
+        raise _CannotShipError("it is larger than the 1 MiB that a Secret holds")
 
     try:
         text = decode(file.read_bytes())
@@ -394,7 +394,7 @@ def _read_text(file: Path, status: os.stat_result, decode: Callable[[bytes], str
 
 
 def _decode_module(content: bytes) -> str:
-    """Decode a module as Python does. It declares UTF-8 afterwards, which a ConfigMap holds."""
+    """Decode a module as Python does. It declares UTF-8 afterwards, which the values hold."""
     return CODING.sub(r"\1utf-8", decode_source(content))
 
 
@@ -404,7 +404,7 @@ def _decode_requirements(content: bytes) -> str:
 
 
 def _check_size(files: dict[str, str]) -> None:
-    """Raise ConfigError if the files won't fit into their ConfigMap."""
+    """Raise ConfigError if the files won't fit into their Secret."""
     sizes = {path: _json_size(path, text) for path, text in files.items()}
     total = sum(sizes.values())
     if total <= MAX_CODE_BYTES:

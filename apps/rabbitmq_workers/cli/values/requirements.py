@@ -131,7 +131,7 @@ def refuse_credentials(path: str, text: str) -> None:
 def _refuse_credentials_in_line(place: str, line: str) -> None:
     if CREDENTIALS.search(HARMLESS.sub("", line)):
         raise ConfigError(
-            f"{place} has a URL with credentials, which a ConfigMap would expose. Remove the"
+            f"{place} has a URL with credentials, which your values would expose. Remove the"
             " credentials. For a package index, set workerDefaults.packageIndex.url and its"
             " existingSecret. For any other URL, write ${NAME} in their place, and set that"
             " variable from a Secret in the worker's env."
