@@ -246,8 +246,11 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
     ("words", "code", "expected"),
     [
         (["render", NOTES, "--bogus"], 2, "--bogus"),
-        (["render"], 2, "Missing argument"),
-        (["rendr", NOTES], 2, "No such command 'rendr'"),
+        (["render"], 2, "required: CHART"),
+        (["rendr", NOTES], 2, "invalid choice: 'rendr'"),
+        (["render", NOTES, "--skip"], 2, "--skip: unknown argument"),
+        (["lint", NOTES, "--jobs=0"], 2, "--jobs: expected 1 or more, found 0\n"),
+        (["lint", NOTES, "-o", "xml"], 2, "--output: invalid choice: 'xml'"),
         (["render", "nowhere"], 2, "nowhere: no such chart folder\n"),
         (["render", NOTES, "-f", "nowhere.yaml"], 2, "nowhere.yaml: No such file or directory\n"),
         (["render", NOTES, "--set", "x"], 2, '--set x: key "x" has no value\n'),
@@ -269,6 +272,38 @@ def test_input_error_is_one_message_on_stderr(
     ended = run(*words)
     assert (ended.code, ended.out) == (code, "")
     assert expected in ended.err
+
+
+@pytest.mark.parametrize("words", [["--pasword", "Zq8madeUp"], ["--pasword=Zq8madeUp"]])
+def test_misspelled_option_is_named_without_its_value(run: Run, words: list[str]) -> None:
+    expected = "--pasword: unknown argument. See `chartproof render --help`\n"
+    assert run("render", NOTES, *words) == (2, "", expected)
+
+
+def test_options_may_stand_between_the_arguments(run: Run) -> None:
+    assert run("diff", NOTES, "--output", "json", NOTES).code == 0
+
+
+def test_without_a_command_the_help_is_an_error(run: Run) -> None:
+    assert run() == (2, "", run("--help").out)
+
+
+def test_installed_completion_completes_an_option_in_bash(
+    run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setenv("SHELL", "/bin/bash")
+    (tmp_path / ".bashrc").write_text(f"PATH={CHARTPROOF.parent}:$PATH")
+    assert run("--install-completion").code == run("--install-completion").code == 0
+
+    press_tab = (
+        "source ~/.bashrc; COMP_LINE='chartproof test --upd'; COMP_POINT=${#COMP_LINE};"
+        " read -r -a words < <(complete -p chartproof); ${words[-2]} chartproof; echo $COMPREPLY"
+    )
+    assert shell.run(["bash", "-c", press_tab]).stdout == "--update\n"
+    assert (tmp_path / ".bashrc").read_text().count("source") == 1
+    saved = (tmp_path / ".chartproof-completion.bash").read_text()
+    assert run("--show-completion").out == f"{saved}\n"
 
 
 def test_os_error_is_one_message_on_stderr(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -318,13 +353,13 @@ def test_help_is_plain_text_that_fits_the_terminal(
 
 @pytest.mark.parametrize(
     ("command", "arguments"),
-    [("lint", "[CHART]..."), ("render", "CHART"), ("publish", "ARCHIVE...")],
+    [("lint", "[CHART ...]"), ("render", "CHART"), ("publish", "ARCHIVE [ARCHIVE ...]")],
 )
 def test_help_names_and_describes_the_arguments(run: Run, command: str, arguments: str) -> None:
     text = run(command, "--help").out
 
-    assert f" {command} [OPTIONS] {arguments}\n" in text
-    assert f"Arguments:\n  {arguments}  " in text
+    assert f" {arguments}\n\n" in text
+    assert re.search(r"positional arguments:\n  (CHART|ARCHIVE)  +\w", text)
 
 
 def test_version_names_chartproof_and_its_helm(run: Run) -> None:

@@ -71,7 +71,7 @@ def test_one_of_two_charts_below_fail_under_exits_with_1(run: Run, tmp_path: Pat
     ("words", "fault"),
     [
         (("shop", "--case", "oon"), "no case 'oon', did you mean on?"),
-        (("shop", "--fail-under", "101"), "Invalid value for '--fail-under'"),
+        (("shop", "--fail-under", "101"), "--fail-under: expected 0 to 100, found 101"),
         (("shelf",), "shelf: no such chart folder"),
     ],
 )

@@ -11,6 +11,7 @@ _COMMAND_START = re.compile(r"^[^\S\n]*::(?=[a-z])|##(?:vso)?\[", re.I | re.M)
 GitHub Actions obeys `::name` after any indentation, and `##[` anywhere (ActionCommand.cs in its
 runner). Azure Pipelines obeys `##vso[`.
 """
+_STYLES = {"bold": 1, "red": 31, "green": 32}
 
 
 def sanitize(text: str) -> str:
@@ -37,10 +38,16 @@ def find_workflow_command(text: str) -> str | None:
     return None
 
 
-def echo(text: object, *, nl: bool = True, err: bool = False) -> None:
-    """Print text with its control characters and workflow commands escaped."""
+def echo(text: object, *, nl: bool = True, err: bool = False, style: str | None = None) -> None:
+    """Print text with its control characters and workflow commands escaped.
+
+    A `style` applies only at a terminal.
+    """
     stream = sys.stderr if err else sys.stdout
-    stream.write(sanitize(str(text)) + ("\n" if nl else ""))
+    safe = sanitize(str(text))
+    if style and stream.isatty():
+        safe = f"\x1b[{_STYLES[style]}m{safe}\x1b[0m"
+    stream.write(safe + ("\n" if nl else ""))
     stream.flush()
 
 

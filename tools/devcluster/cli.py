@@ -3,15 +3,14 @@
 import os
 import signal
 import sys
+from argparse import ArgumentParser, Namespace
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Annotated
-
-import typer
 
 from chartproof.chart.values import parse_overrides
-from chartproof.cli.options import Files, Namespace, Release, SetFiles, Sets, SetStrings
+from chartproof.cli import options
+from chartproof.cli.parsing import Commands, add_commands, between, run_command
 from chartproof.errors import ChartproofError
 from chartproof.terminal import echo
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
@@ -24,51 +23,43 @@ from devcluster.status import following, release_status, table
 from devcluster.up import Request
 from devcluster.up import up as bring_up
 
-Context = Annotated[
-    str | None, typer.Option(help="Use this kubeconfig context; others are never touched.")
-]
-Engine = Annotated[
-    str | None,
-    typer.Option(help="kind, node or processes (no cluster), by default the first usable; or k3d."),
-]
-Nodes = Annotated[int, typer.Option(min=1, max=MAX_NODES, help="Number of nodes.")]
-Build = Annotated[
-    Path | None,
-    typer.Option(metavar="FOLDER", help="Run the workers on this folder's Dockerfile."),
-]
+PROGRAM = "python -m devcluster"
 INTERRUPTED = 128 + signal.SIGINT
 
-app = typer.Typer(
-    help="Run the chart on a local Kubernetes.",
-    no_args_is_help=True,
-    add_completion=False,
-    pretty_exceptions_enable=False,
-)
+
+def _add_cluster(parser: ArgumentParser) -> None:
+    parser.add_argument("--context", help="Use this kubeconfig context; others are never touched.")
+    engines = "kind, node or processes (no cluster), by default the first usable; or k3d."
+    parser.add_argument("--engine", help=engines)
 
 
-@app.command()
-def up(
-    files: Files = None,
-    sets: Sets = None,
-    set_strings: SetStrings = None,
-    set_files: SetFiles = None,
-    build: Build = None,
-    context: Context = None,
-    engine: Engine = None,
-    nodes: Nodes = 1,
-    release: Release = DEFAULT_RELEASE,
-    namespace: Namespace = DEFAULT_NAMESPACE,
-) -> None:
+def _add_release(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    _add_cluster(parser)
+    add("--release", default=DEFAULT_RELEASE, help="Release name; default: %(default)s.")
+    add("-n", "--namespace", default=DEFAULT_NAMESPACE, help="Namespace; default: %(default)s.")
+
+
+def _add_up(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    options.add_values(parser)
+    options.add_text_values(parser)
+    add("--build", type=Path, metavar="FOLDER", help="Run the workers on this folder's Dockerfile.")
+    add("--nodes", type=between(1, MAX_NODES), default=1, help="Number of nodes; default: 1.")
+    _add_release(parser)
+
+
+def up(arguments: Namespace) -> None:
     """Install the chart on a cluster, and check that no message is lost."""
     request = Request(
-        files=files or (),
-        sets=parse_overrides(sets, set_strings, set_files),
-        build=build,
-        release=release,
-        namespace=namespace,
-        context=context,
-        engine=engine,
-        nodes=nodes,
+        files=arguments.values,
+        sets=parse_overrides(arguments.set, arguments.set_string, arguments.set_file),
+        build=arguments.build,
+        release=arguments.release,
+        namespace=arguments.namespace,
+        context=arguments.context,
+        engine=arguments.engine,
+        nodes=arguments.nodes,
     )
     with _interruptible() as progress:
         outcome = bring_up(request, progress)
@@ -77,69 +68,78 @@ def up(
     progress.note("\n".join(["", *outcome.result, "", "Try next:", *commands]))
 
 
-@app.command()
-def load(image: Annotated[str, typer.Argument(help="Such as my-consumer:1.")]) -> None:
+def _add_load(parser: ArgumentParser) -> None:
+    parser.add_argument("image", help="Such as my-consumer:1.")
+
+
+def load(arguments: Namespace) -> None:
     """Copy an image from Docker, or else from buildah, onto the cluster's nodes."""
     with _interruptible() as progress:
-        load_image(image, progress)
+        load_image(arguments.image, progress)
 
 
-@app.command()
-def status(
-    context: Context = None,
-    engine: Engine = None,
-    release: Release = DEFAULT_RELEASE,
-    namespace: Namespace = DEFAULT_NAMESPACE,
-) -> None:
+def status(arguments: Namespace) -> None:
     """Show the release's pods, revision and queue lengths."""
-    current = release_status(context, engine, namespace, release)
+    cluster = arguments.context, arguments.engine
+    current = release_status(*cluster, arguments.namespace, arguments.release)
     echo(current.headline)
     if current.pods:
         console().print(table(current.pods))
     if not current.all_ready:
-        raise typer.Exit(1)
+        sys.exit(1)
 
 
-@app.command()
-def logs(
-    component: Annotated[str, typer.Argument(help="A component label; default: all pods.")] = "",
-    context: Context = None,
-    engine: Engine = None,
-    release: Release = DEFAULT_RELEASE,
-    namespace: Namespace = DEFAULT_NAMESPACE,
-) -> None:
+def _add_logs(parser: ArgumentParser) -> None:
+    component = "A component label; default: all pods."
+    parser.add_argument("component", nargs="?", default="", help=component)
+    _add_release(parser)
+
+
+def logs(arguments: Namespace) -> None:
     """Follow the logs of the release's pods until Ctrl-C."""
-    with following(component, context, engine, namespace, release):
+    cluster = arguments.context, arguments.engine
+    with following(arguments.component, *cluster, arguments.namespace, arguments.release):
         signal.pause()
 
 
-@app.command()
-def down(
-    context: Context = None,
-    engine: Engine = None,
-    release: Annotated[str | None, typer.Option(help="Remove only this release.")] = None,
-    namespace: Annotated[
-        str | None, typer.Option("--namespace", "-n", help="Remove only the release in this one.")
-    ] = None,
-) -> None:
+def _add_down(parser: ArgumentParser) -> None:
+    _add_cluster(parser)
+    parser.add_argument("--release", help="Remove only this release.")
+    parser.add_argument("-n", "--namespace", help="Remove only the release in this one.")
+
+
+def down(arguments: Namespace) -> None:
     """Remove the cluster that `up` created, or only a release that you name."""
+    context, release, namespace = arguments.context, arguments.release, arguments.namespace
     with _interruptible() as progress:
         if context or release or namespace:
             namespace, release = namespace or DEFAULT_NAMESPACE, release or DEFAULT_RELEASE
-            was_up = remove_release(context, engine, namespace, release, progress)
+            was_up = remove_release(context, arguments.engine, namespace, release, progress)
         else:
-            was_up = remove_clusters(engine, progress)
+            was_up = remove_clusters(arguments.engine, progress)
     if not was_up:
         echo("nothing is up")
 
 
-@app.command()
-def broker(
-    amqp_port: Annotated[int, typer.Argument(min=1, max=65535)] = 5672,
-    management_port: Annotated[int, typer.Argument(min=1, max=65535)] = 15672,
-) -> None:
+def _add_broker(parser: ArgumentParser) -> None:
+    for name, port in (("amqp_port", 5672), ("management_port", 15672)):
+        text = f"Default: {port}."
+        parser.add_argument(name, nargs="?", type=between(1, 65535), default=port, help=text)
+
+
+def broker(arguments: Namespace) -> None:
     """Run one empty RabbitMQ on loopback, without root, until Ctrl-C or the end of input."""
-    raise typer.Exit(run_broker(amqp_port, management_port))
+    sys.exit(run_broker(arguments.amqp_port, arguments.management_port))
+
+
+COMMANDS: Commands = {
+    up: _add_up,
+    load: _add_load,
+    status: _add_release,
+    logs: _add_logs,
+    down: _add_down,
+    broker: _add_broker,
+}
 
 
 @contextmanager
@@ -158,7 +158,12 @@ def main() -> None:
     """Run the command line. On an error, print its message to stderr and exit with its code."""
     os.umask(0o022)  # Containers run as other users, who must read the images' files.
     try:
-        app(prog_name="python -m devcluster")
+        if not run_command(PROGRAM, COMMANDS, sys.argv[1:]):
+            parser = ArgumentParser(PROGRAM, description="Run the chart on a local Kubernetes.")
+            add_commands(parser, COMMANDS)
+            parser.parse_args(sys.argv[1:2] or ["--help"])  # Prints the help or an error.
+    except KeyboardInterrupt:
+        sys.exit(INTERRUPTED)
     except ChartproofError as error:
         echo(error, err=True)
         sys.exit(error.exit_code)

@@ -16,7 +16,7 @@ FOLDER = Path(__file__).parents[2] / "docs/reference"
 PROGRAMS: dict[str, Callable[[], object]] = {"chartproof": chartproof, "workers": workers}
 
 _ENVIRONMENT = {"COLUMNS": "100", "PYTHON_COLORS": "0"}
-_COMMAND_LIST = re.compile(r"^(?:Commands:|  COMMAND|  ACTION)\n((?:  .*\n)+)", re.M)
+_COMMAND_LIST = re.compile(r"^(?:  COMMAND|  ACTION)\n((?:  .*\n)+)", re.M)
 _COMMAND = re.compile(r"^ {2,4}([a-z]+)\b", re.M)
 _HELP_OPTION = re.compile(r"^  -h, --help .*\n", re.M)
 _LIST = re.compile(r"^(?P<title>\S.*):\n(?P<entries>(?:  .*\n)*)(?:\n|\Z)", re.M)
@@ -107,8 +107,6 @@ def help_text(command: str) -> str:
     words = command.split()
     with (
         mock.patch.object(sys, "argv", [*words, "--help"]),
-        # Typer would otherwise call the program `python -m ...`.
-        mock.patch.object(sys.modules["__main__"], "__package__", None),
         mock.patch.dict("os.environ", _ENVIRONMENT),
         redirect_stdout(io.StringIO()) as output,
         suppress(SystemExit),

@@ -5,15 +5,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from typer.testing import CliRunner
 
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.unittest_suites import find_case, suite_cases
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.template_selection import is_selected
-from chartproof.cli.main import app
 from chartproof.errors import InputError
 from chartproof.testing.coverage import measure
+from tests.support.command_line import runner
 from tests.support.inline import write_chart
 
 SUITE = "tests/pod_test.yaml"
@@ -219,19 +218,21 @@ def test_failed_template_counts_for_coverage(tmp_path: Path) -> None:
     assert "pod/fails" in measure(chart, cases)[tmp_path].taken.values()
 
 
-def test_commands_use_suites_but_lint_and_snapshots_do_not(tmp_path: Path) -> None:
+def test_commands_use_suites_but_lint_and_snapshots_do_not(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: pod_suite({"port": 8080})})
 
     def run(command: str, *options: str) -> str:
-        return CliRunner().invoke(app, [command, str(tmp_path), *options]).stdout
+        return runner(monkeypatch, capsys)(command, tmp_path, *options).out
 
     assert "value: 8080" in run("render", "--case", "pod/test")
     assert "%" in run("coverage", "--case", "pod/test")
     assert chart.cases() == []
     assert "in 1 case" in run("lint")
 
-    refused = CliRunner().invoke(app, ["lint", str(tmp_path), "--case", "pod/test"])
-    assert "found a test of helm-unittest" in str(refused.exception)
+    refused = runner(monkeypatch, capsys)("lint", tmp_path, "--case", "pod/test")
+    assert "found a test of helm-unittest" in refused.err
 
 
 def test_unknown_escape_is_read_as_a_backslash_in_its_own_document(tmp_path: Path) -> None:

@@ -27,13 +27,12 @@ ACTION = REPOSITORY / "tools/ci/github/action.yml"
 TEMPLATE = REPOSITORY / "tools/ci/gitlab/chart.gitlab-ci.yml"
 HOOKS = REPOSITORY / ".pre-commit-hooks.yaml"
 COMMANDS = """
-import chartproof
-from chartproof.cli.main import app
+import subprocess, sys, chartproof
 for words in (
     "render cases", "diff cases cases", "lint --explain value-is-read",
     "package cases", "publish cases-0.1.0.tgz --to site --apply",
 ):
-    assert not app(words.split(), standalone_mode=False), words
+    subprocess.run([sys.executable, "-m", "chartproof", *words.split()], check=True)
 print(chartproof.__file__)
 """
 

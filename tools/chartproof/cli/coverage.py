@@ -1,15 +1,13 @@
 """`chartproof coverage`."""
 
+from argparse import ArgumentParser, Namespace
 from collections.abc import Mapping, Sequence
-from enum import StrEnum
 from functools import partial
 from pathlib import Path
-from typing import Annotated
 lazy import json
 
-import typer
-
-from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
+from chartproof.cli import options
+from chartproof.cli.parsing import between
 from chartproof.terminal import echo
 lazy from chartproof.chart.chart import Chart
 lazy from chartproof.chart.config.file import all_cases
@@ -19,46 +17,33 @@ lazy from chartproof.testing.coverage import Coverage, measure, report
 lazy from chartproof.testing.coverage.report import totals_by_chart
 
 
-class Format(StrEnum):
-    TEXT = "text"
-    JSON = "json"
-    LCOV = "lcov"
+def add_arguments(parser: ArgumentParser) -> None:
+    options.add_charts(parser)
+    options.add_cases(parser)
+    formats = "Print text (the default), json with every branch, or lcov for genhtml or Codecov."
+    options.add_output(parser, "json", "lcov", text=formats)
+    parser.add_argument(
+        "--fail-under",
+        type=between(0, 100, float),
+        default=0,
+        metavar="PERCENT",
+        help="Exit with 1 if a chart has less.",
+    )
+    options.add_changed_since(parser)
+    options.add_jobs(parser)
 
 
-Output = Annotated[
-    Format,
-    typer.Option(
-        "--output",
-        "-o",
-        metavar="FORMAT",
-        help="Print text, json with every branch, or lcov: a tracefile for genhtml or Codecov.",
-    ),
-]
-FailUnder = Annotated[
-    float,
-    typer.Option(
-        "--fail-under", metavar="PERCENT", min=0, max=100, help="Exit with 1 if a chart has less."
-    ),
-]
-
-
-def coverage(
-    charts: Charts = None,
-    cases: CaseNames = None,
-    output: Output = Format.TEXT,
-    fail_under: FailUnder = 0,
-    changed_since: ChangedSince = None,
-    jobs: Jobs = None,
-) -> None:
+def coverage(arguments: Namespace) -> None:
     """Show the template branches that neither the defaults nor any case covers."""
-    selection = select(charts, changed_since, jobs)
+    output, fail_under = arguments.output, arguments.fail_under
+    selection = select(arguments.charts, arguments.changed_since, arguments.jobs)
 
     coverages: dict[Path, Coverage] = {}
-    for _, measured in selection.run(partial(_measure, cases or (), selection.libraries)):
+    for _, measured in selection.run(partial(_measure, arguments.case, selection.libraries)):
         for chart, result in measured.items():
             coverages[chart] = coverages.get(chart, result).merged(result)
 
-    if changed_since and output is Format.TEXT:
+    if arguments.changed_since and output == "text":
         _print_totals(coverages)
     else:
         echo(_format(coverages, output, is_single=selection.is_single), nl=False)
@@ -89,10 +74,10 @@ def _print_totals(coverages: Mapping[Path, Coverage]) -> None:
         echo("To list the missed branches, leave out --changed-since.")
 
 
-def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:
-    if output is Format.LCOV:
+def _format(coverages: Mapping[Path, Coverage], output: str, *, is_single: bool) -> str:
+    if output == "lcov":
         return "".join(map(report.lcov, coverages.values()))
-    if output is Format.JSON:
+    if output == "json":
         objects = [*map(report.as_object, coverages.values())]
         return json.dumps(objects[0] if is_single else objects, indent=2) + "\n"
     if is_single:

@@ -1,16 +1,13 @@
 """`chartproof lint`."""
 
-from enum import StrEnum
+from argparse import ArgumentParser, Namespace
 from pathlib import Path
-from typing import Annotated
 
-import typer
-
-from chartproof.cli.options import ChangedSince, Charts, Jobs
-from chartproof.cli.request import Request, with_request_options
+from chartproof.cli import options
 from chartproof.errors import InputError, nearest
 from chartproof.terminal import echo
 lazy from chartproof.cli.lint_run import LintRun
+lazy from chartproof.cli.request import add_request, read_request
 lazy from chartproof.cli.selection import require_rereadable, select
 lazy from chartproof.lint.explanations import EXPLAINED, explanation
 lazy from chartproof.lint.findings import Severity
@@ -22,107 +19,71 @@ _QUICK_NOTICE = (
 )
 
 
-class OutputFormat(StrEnum):
-    TEXT = "text"
-    JSON = "json"
-    SARIF = "sarif"
-    JUNIT = "junit"
-    GITHUB = "github"
-
-
-def explain(rule: str | None) -> None:
-    """Print a rule's documentation and exit. Raises InputError for an unknown rule."""
-    if rule is None:
-        return
-
+def explain(rule: str) -> None:
+    """Print a rule's documentation. Raises InputError for an unknown rule."""
     if rule not in EXPLAINED:
         near = nearest(rule, EXPLAINED)
         hint = f"did you mean {near}?" if near else f"choose from: {', '.join(EXPLAINED)}"
         raise InputError(f"no rule {rule!r}; {hint}")
 
     echo(explanation(rule))
-    raise typer.Exit
 
 
-Crds = Annotated[
-    list[Path] | None,
-    typer.Option("--crds", metavar="DIR", help="Check custom resources against these CRDs too."),
-]
-Explain = Annotated[
-    str | None,
-    typer.Option(
-        "--explain",
-        metavar="RULE",
-        is_eager=True,
-        callback=explain,
-        help="Explain a rule, with an example, and exit.",
-    ),
-]
-Output = Annotated[
-    OutputFormat,
-    typer.Option(
-        "--output",
-        "-o",
-        metavar="FORMAT",
-        help="Print text, json, sarif (SARIF 2.1.0, for code scanning), junit (XML, with a test"
-        " for each finding), or github (annotations in GitHub Actions).",
-    ),
-]
-All = Annotated[bool, typer.Option("--all", help="List the notes too.")]
-Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
-Quick = Annotated[
-    bool, typer.Option("--quick", help="Skip generated cases and the slowest checks.")
-]
-UpdateBaseline = Annotated[
-    bool,
-    typer.Option(
-        "--update-baseline", help="Accept today's findings, so that only new ones fail from now on."
-    ),
-]
+def add_arguments(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    options.add_charts(parser)
+    add_request(parser)
+    crds = "Check custom resources against these CRDs too."
+    options.add_repeatable(parser, "--crds", metavar="DIR", text=crds)
+    formats = (
+        "Print text (the default), json, sarif (SARIF 2.1.0, for code scanning), junit (XML, with a"
+        " test for each finding), or github (annotations in GitHub Actions)."
+    )
+    options.add_output(parser, "json", "sarif", "junit", "github", text=formats)
+    add("--quick", action="store_true", help="Skip generated cases and the slowest checks.")
+    add("--strict", action="store_true", help="Fail on warnings too.")
+    add("--all", action="store_true", help="List the notes too.")
+    baseline = "Accept today's findings, so that only new ones fail from now on."
+    add("--update-baseline", action="store_true", help=baseline)
+    options.add_changed_since(parser)
+    options.add_jobs(parser)
+    add("--explain", metavar="RULE", help="Explain a rule, with an example, and exit.")
 
 
-@with_request_options
-def lint(
-    charts: Charts = None,
-    *,
-    request: Request,
-    crds: Crds = None,
-    output: Output = OutputFormat.TEXT,
-    quick: Quick = False,
-    strict: Strict = False,
-    show_all: All = False,
-    update_baseline: UpdateBaseline = False,
-    changed_since: ChangedSince = None,
-    jobs: Jobs = None,
-    explain: Explain = None,  # noqa: ARG001 - handled by its callback
-) -> None:
+def lint(arguments: Namespace) -> None:
     """Find mistakes in charts and in the objects that they render.
 
     Without --quick, --case or values, this checks the defaults, every case, and generated cases.
     It exits with 1 if it finds an error.
     """
+    if arguments.explain is not None:
+        explain(arguments.explain)
+        return
+
+    request, quick = read_request(arguments), arguments.quick
     has_all_cases = not (quick or request.has_values)
-    if update_baseline and not has_all_cases:
+    if arguments.update_baseline and not has_all_cases:
         raise InputError(
             "--update-baseline: expected all cases; leave out --quick, --case and the values"
         )
 
-    selection = select(charts, changed_since, jobs)
+    selection = select(arguments.charts, arguments.changed_since, arguments.jobs)
     if len(selection.charts) > 1:
         require_rereadable(request.files)
 
-    failing = {Severity.ERROR, Severity.WARNING} if strict else {Severity.ERROR}
+    failing = {Severity.ERROR, Severity.WARNING} if arguments.strict else {Severity.ERROR}
+    crds = tuple(map(Path, arguments.crds))
     run = LintRun(
         selection,
         request,
-        LintOptions(generates_cases=has_all_cases, is_quick=quick, crds=tuple(crds or ())),
-        updates_baseline=update_baseline,
-        shows_notes=show_all,
+        LintOptions(generates_cases=has_all_cases, is_quick=quick, crds=crds),
+        updates_baseline=arguments.update_baseline,
+        shows_notes=arguments.all,
     )
-    if output is OutputFormat.TEXT:
+    if arguments.output == "text":
         run.print_text()
     else:
-        run.print_as(output)
+        run.print_as(arguments.output)
 
     if quick:
         echo(_QUICK_NOTICE, err=True)

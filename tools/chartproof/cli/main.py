@@ -1,79 +1,32 @@
 """Registers the commands and turns errors into exit codes.
 
-Each command imports the code that does its work lazily, to keep `--help` fast.
+Each command imports the code that does its work lazily, so that it costs the others nothing.
 """
 
 import sys
-from typing import Annotated, Any
+from argparse import ArgumentParser
+from collections.abc import Sequence
 lazy from importlib.metadata import version
 
-import typer
-from typer.core import TyperArgument, TyperCommand, TyperOption
+lazy from argcomplete import autocomplete
 
-from chartproof.cli.coverage import coverage
-from chartproof.cli.dependencies import dependencies
-from chartproof.cli.diff import diff
-from chartproof.cli.lint import lint
-from chartproof.cli.package import package
-from chartproof.cli.publish import publish
-from chartproof.cli.render import render
-from chartproof.cli.test import test
+from chartproof.cli import coverage, dependencies, diff, lint, package, publish, render, test
+from chartproof.cli.parsing import Commands, add_commands, run_command
 from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import echo
 lazy from chartproof.chart.helm.helm_sdk import helm_version
+lazy from chartproof.cli import completion
 
-COMMANDS = (lint, test, coverage, diff, dependencies, render, package, publish)
-
-
-class _Command(TyperCommand):
-    """Shows each argument by its metavar alone. Typer would add brackets and a Python type."""
-
-    def collect_usage_pieces(self, ctx: Any) -> list[str]:  # noqa: ARG002 - Typer passes it
-        return ["[OPTIONS]", *(metavar for metavar, _ in self._arguments())]
-
-    def format_options(self, ctx: Any, formatter: Any) -> None:
-        with formatter.section("Arguments"):
-            formatter.write_dl(self._arguments())
-
-        options = [option for option in self.get_params(ctx) if isinstance(option, TyperOption)]
-        shown = [option for option in options if not option.hidden]
-        with formatter.section("Options"):
-            formatter.write_dl([option.get_help_record(ctx) for option in shown])
-
-    def _arguments(self) -> list[tuple[str, str]]:
-        arguments = (it for it in self.params if isinstance(it, TyperArgument))
-        return [(str(argument.metavar), str(argument.help)) for argument in arguments]
-
-
-app = typer.Typer(
-    name="chartproof",
-    help="Lint, test, compare and publish Helm charts.",
-    no_args_is_help=True,
-    pretty_exceptions_enable=False,
-    rich_markup_mode=None,
-    context_settings={"help_option_names": ["--help", "-h"], "max_content_width": 100},
-)
-for command in COMMANDS:
-    # Without short_help, the list of commands cuts a summary off instead of wrapping it.
-    summary = str(command.__doc__).partition("\n")[0]
-    app.command(cls=_Command, short_help=summary)(command)
-
-
-def _print_version(is_requested: bool) -> None:
-    if is_requested:
-        echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
-        raise typer.Exit
-
-
-Version = Annotated[
-    bool,
-    typer.Option("--version", is_eager=True, callback=_print_version, help="Show the version."),
-]
-
-
-@app.callback()
-def _options(version: Version = False) -> None:
-    """Declare the options that come before a command."""
+COMMANDS: Commands = {
+    lint.lint: lint.add_arguments,
+    test.test: test.add_arguments,
+    coverage.coverage: coverage.add_arguments,
+    diff.diff: diff.add_arguments,
+    dependencies.dependencies: dependencies.add_arguments,
+    render.render: render.add_arguments,
+    package.package: package.add_arguments,
+    publish.publish: publish.add_arguments,
+}
 
 
 def main() -> None:
@@ -81,9 +34,36 @@ def main() -> None:
     try:
         with user_errors():
             try:
-                app()
+                if not run_command("chartproof", COMMANDS, sys.argv[1:]):
+                    _run_without_command(sys.argv[1:2])
             finally:
                 sys.stdout.flush()  # A result that can't be written is a failure.
+    except KeyboardInterrupt:
+        sys.exit(130)
     except ChartproofError as error:
-        echo(error, err=True)
+        if not isinstance(error.__cause__, BrokenPipeError):  # A reader such as `head` has left.
+            echo(error, err=True)
         sys.exit(error.exit_code)
+    sys.exit(0)
+
+
+def _run_without_command(words: Sequence[str]) -> None:
+    parser = ArgumentParser(
+        "chartproof", description="Lint, test, compare and publish Helm charts."
+    )
+    add = parser.add_argument
+    add("--version", action="store_true", help="Show the version.")
+    add("--install-completion", action="store_true", help="Install tab completion for your shell.")
+    add("--show-completion", action="store_true", help="Print the script for tab completion.")
+    add_commands(parser, COMMANDS)
+    autocomplete(parser)  # This exits if the shell is asking for completions.
+
+    arguments = parser.parse_args(words)
+    if arguments.version:
+        echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
+    elif arguments.install_completion:
+        echo(f"Added tab completion to {completion.install()}. Open a new terminal to use it.")
+    elif arguments.show_completion:
+        echo(completion.script())
+    else:
+        parser.exit(2, parser.format_help())

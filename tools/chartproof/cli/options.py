@@ -1,65 +1,73 @@
 """The options that several commands share."""
 
-import csv
+from argparse import ArgumentParser
 from pathlib import Path
-from typing import Annotated
+lazy import csv
 
-import typer
-
-
-def _split_files(options: list[Path] | None) -> list[Path]:
-    """Parse `--values` like Helm: comma-separated files, and `-` for standard input."""
-    names = (name for row in csv.reader(map(str, options or ())) for name in row)
-    return [Path("/dev/stdin" if name == "-" else name) for name in names]
+from chartproof.cli.parsing import between
 
 
-Chart = Annotated[Path, typer.Argument(metavar="CHART", help="The chart's folder or .tgz.")]
-ChartFolder = Annotated[Path, typer.Argument(metavar="CHART", help="The chart's folder.")]
-Charts = Annotated[
-    list[Path] | None,
-    typer.Argument(
-        metavar="[CHART]...",
+def add_charts(parser: ArgumentParser) -> None:
+    parser.add_argument(
+        "charts",
+        nargs="*",
+        type=Path,
+        metavar="CHART",
         help="Charts, or folders to search for charts; default: the current folder.",
-    ),
-]
-ChangedSince = Annotated[
-    str | None,
-    typer.Option(
+    )
+
+
+def add_changed_since(parser: ArgumentParser) -> None:
+    parser.add_argument(
         "--changed-since",
         metavar="REVISION",
         help="Only the charts that changed since this git revision, and their dependents.",
-    ),
-]
-Jobs = Annotated[
-    int | None,
-    typer.Option("--jobs", "-j", metavar="N", min=1, help="How many charts to work on at once."),
-]
-CaseNames = Annotated[
-    list[str] | None,
-    typer.Option("--case", metavar="CASE", help="Only this case; may be repeated."),
-]
-Files = Annotated[
-    list[Path] | None,
-    typer.Option(
-        "--values",
+    )
+
+
+def add_jobs(parser: ArgumentParser, default: int | None = None) -> None:
+    text = "How many charts to work on at once" + (f"; default: {default}." if default else ".")
+    parser.add_argument("-j", "--jobs", type=between(1), default=default, metavar="N", help=text)
+
+
+def add_cases(parser: ArgumentParser) -> None:
+    add_repeatable(parser, "--case", metavar="CASE", text="Only this case; may be repeated.")
+
+
+def add_output(parser: ArgumentParser, *formats: str, text: str) -> None:
+    parser.add_argument(
+        "-o", "--output", choices=("text", *formats), default="text", metavar="FORMAT", help=text
+    )
+
+
+def add_plain_http(parser: ArgumentParser) -> None:
+    parser.add_argument("--plain-http", action="store_true", help="Use HTTP for the registry.")
+
+
+def add_values(parser: ArgumentParser) -> None:
+    parser.add_argument(
         "-f",
+        "--values",
+        action="extend",
+        default=[],
+        type=_split_files,
         metavar="FILE",
-        callback=_split_files,
         help="Comma-separated values files, or - for standard input; may be repeated.",
-    ),
-]
-Sets = Annotated[
-    list[str] | None,
-    typer.Option("--set", metavar="KEY=VALUE", help="Set a value; may be repeated."),
-]
-SetStrings = Annotated[
-    list[str] | None,
-    typer.Option("--set-string", metavar="KEY=VALUE", help="Set a value as a string."),
-]
-SetFiles = Annotated[
-    list[str] | None,
-    typer.Option("--set-file", metavar="KEY=FILE", help="Set a value from a file."),
-]
-PlainHttp = Annotated[bool, typer.Option("--plain-http", help="Use HTTP for the registry.")]
-Release = Annotated[str, typer.Option("--release", help="The release's name.")]
-Namespace = Annotated[str, typer.Option("--namespace", "-n", help="The release's namespace.")]
+    )
+    add_repeatable(parser, "--set", metavar="KEY=VALUE", text="Set a value; may be repeated.")
+
+
+def add_text_values(parser: ArgumentParser) -> None:
+    add_repeatable(parser, "--set-string", metavar="KEY=VALUE", text="Set a value as a string.")
+    add_repeatable(parser, "--set-file", metavar="KEY=FILE", text="Set a value from a file.")
+
+
+def add_repeatable(parser: ArgumentParser, *flags: str, metavar: str, text: str) -> None:
+    """Add an option whose values are collected in a list."""
+    parser.add_argument(*flags, action="append", default=[], metavar=metavar, help=text)
+
+
+def _split_files(option: str) -> list[Path]:
+    """Parse `--values` like Helm: comma-separated files, and `-` for standard input."""
+    names = next(csv.reader([option])) or [option]
+    return [Path("/dev/stdin" if name == "-" else name) for name in names]

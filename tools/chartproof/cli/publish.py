@@ -1,39 +1,33 @@
 """`chartproof publish`."""
 
+from argparse import ArgumentParser, Namespace
 from pathlib import Path
-from typing import Annotated
-
-import typer
 
 from chartproof import progress
-from chartproof.cli.options import PlainHttp
+from chartproof.cli import options
 from chartproof.errors import InputError
 from chartproof.terminal import echo
 lazy from chartproof.publish import folder, registry
 lazy from chartproof.publish.archives import read_archives
 
-Archives = Annotated[list[Path], typer.Argument(metavar="ARCHIVE...", help="Chart archives.")]
-To = Annotated[str, typer.Option("--to", metavar="TARGET", help="A folder, or oci://HOST/PATH.")]
-Apply = Annotated[bool, typer.Option("--apply", help="Publish; the default is a dry run.")]
-Url = Annotated[
-    str | None,
-    typer.Option("--url", metavar="URL", help="The repository's address, for absolute URLs."),
-]
+
+def add_arguments(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    add("archives", nargs="+", type=Path, metavar="ARCHIVE", help="Chart archives.")
+    add("--to", required=True, metavar="TARGET", help="A folder, or oci://HOST/PATH.")
+    add("--apply", action="store_true", help="Publish; the default is a dry run.")
+    add("--url", help="The repository's address, for absolute URLs.")
+    options.add_plain_http(parser)
 
 
-def publish(
-    paths: Archives,
-    to: To,
-    apply: Apply = False,
-    url: Url = None,
-    plain_http: PlainHttp = False,
-) -> None:
+def publish(arguments: Namespace) -> None:
     """Publish archives to a folder with index.yaml, or to an OCI registry.
 
     A signature in ARCHIVE.prov goes along. A published version never changes: other content or
     another signer is an error. This is a dry run unless you pass --apply.
     """
-    archives = read_archives(paths)
+    to, url, plain_http, apply = arguments.to, arguments.url, arguments.plain_http, arguments.apply
+    archives = read_archives(arguments.archives)
     if to.startswith("oci://"):
         if url is not None:
             raise InputError(f"--url does not apply to --to {to}")

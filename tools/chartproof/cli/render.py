@@ -3,30 +3,29 @@
 import os
 import stat
 import sys
-from typing import Annotated
+from argparse import ArgumentParser, Namespace
+from pathlib import Path
 
-import typer
-
-from chartproof.cli import options
-from chartproof.cli.request import Request, with_request_options
 from chartproof.errors import InputError
 from chartproof.terminal import find_workflow_command
 lazy from chartproof.chart.chart import Chart
 lazy from chartproof.chart.rendering.render import render as render_chart
-
-SkipSchema = Annotated[
-    bool, typer.Option("--skip-schema-validation", help="Skip schema validation.")
-]
+lazy from chartproof.cli.request import add_request, read_request
 
 
-@with_request_options
-def render(
-    chart: options.Chart, request: Request, skip_schema_validation: SkipSchema = False
-) -> None:
+def add_arguments(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    add("chart", type=Path, metavar="CHART", help="The chart's folder or .tgz.")
+    add_request(parser)
+    add("--skip-schema-validation", action="store_true", help="Skip schema validation.")
+
+
+def render(arguments: Namespace) -> None:
     """Print the manifests in install order, as `helm template` does."""
-    case = request.case(chart)
+    chart = arguments.chart
+    case = read_request(arguments).case(chart)
     loaded = Chart.load(chart)
-    if skip_schema_validation:
+    if arguments.skip_schema_validation:
         loaded = loaded.without_schema
 
     release = render_chart(loaded, case.values, case.options)
@@ -42,7 +41,6 @@ def render(
         )
 
     sys.stdout.write(manifests)
-    sys.stdout.flush()  # Typer ends silently if the reader of a pipe has left.
 
 
 def _may_reach_a_job_log() -> bool:

@@ -1,13 +1,10 @@
 """The `helm template` options that `render` and `lint` share."""
 
-from collections.abc import Callable, Mapping, Sequence
+from argparse import ArgumentParser, Namespace
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import wraps
-from inspect import signature
 from pathlib import Path
-from typing import Annotated, Any
-
-import typer
+from typing import Any
 
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.cli import options
@@ -17,37 +14,6 @@ lazy from chartproof.chart.config.cases import Case
 lazy from chartproof.chart.config.file import all_cases, base_case, check_files
 lazy from chartproof.chart.config.unittest_suites import find_case
 lazy from chartproof.chart.values import Override, parse_overrides
-
-CaseName = Annotated[
-    str | None,
-    typer.Option("--case", metavar="CASE", help="Start from a case in ci/ or chartproof.yaml."),
-]
-KubeVersion = Annotated[
-    str | None,
-    typer.Option("--kube-version", metavar="VERSION", help="Kubernetes version to render for."),
-]
-ApiVersions = Annotated[
-    list[str] | None,
-    typer.Option(
-        "--api-versions", "-a", metavar="API", help="Available API versions, comma-separated."
-    ),
-]
-Release = Annotated[
-    str | None,
-    typer.Option(
-        "--release", metavar="NAME", help=f"Release name; default: {RenderOptions.release}."
-    ),
-]
-Namespace = Annotated[
-    str | None,
-    typer.Option(
-        "--namespace",
-        "-n",
-        metavar="NAME",
-        help=f"Release namespace; default: {RenderOptions.namespace}.",
-    ),
-]
-
 
 type _Overrides = Sequence[Override]
 """An alias, because a dataclass evaluates its annotations, which would resolve the lazy import."""
@@ -99,41 +65,29 @@ def with_options(case: Case, overrides: Mapping[str, Any]) -> Case:
     return replace(case, options=replace(case.options, **overrides))
 
 
-def request(
-    files: options.Files = None,
-    sets: options.Sets = None,
-    set_strings: options.SetStrings = None,
-    set_files: options.SetFiles = None,
-    case: CaseName = None,
-    kube_version: KubeVersion = None,
-    api_versions: ApiVersions = None,
-    release: Release = None,
-    namespace: Namespace = None,
-) -> Request:
+def add_request(parser: ArgumentParser) -> None:
+    """Add the options that `read_request` reads."""
+    add = parser.add_argument
+    options.add_values(parser)
+    options.add_text_values(parser)
+    add("--case", help="Start from a case in ci/ or chartproof.yaml.")
+    add("--kube-version", metavar="VERSION", help="Kubernetes version to render for.")
+    apis = "Available API versions, comma-separated."
+    options.add_repeatable(parser, "-a", "--api-versions", metavar="API", text=apis)
+    add("--release", metavar="NAME", help=f"Release name; default: {RenderOptions.release}.")
+    namespace = f"Release namespace; default: {RenderOptions.namespace}."
+    add("-n", "--namespace", metavar="NAME", help=namespace)
+
+
+def read_request(arguments: Namespace) -> Request:
     """Build a request from the command-line options."""
-    apis = tuple(api for option in api_versions or () for api in option.split(","))
+    apis = tuple(api for option in arguments.api_versions for api in option.split(","))
     render_options = {
-        "release": release,
-        "namespace": namespace,
-        "kube_version": kube_version,
+        "release": arguments.release,
+        "namespace": arguments.namespace,
+        "kube_version": arguments.kube_version,
         "api_versions": apis,
     }
     set_options = {name: value for name, value in render_options.items() if value}
-    return Request(case, files or (), parse_overrides(sets, set_strings, set_files), set_options)
-
-
-def with_request_options(run: Callable[..., None]) -> Callable[..., None]:
-    """Turn `run(charts, request, ...)` into a command that also takes the options of `request`."""
-    shared = signature(request, eval_str=True)
-    charts, _, *own = signature(run, eval_str=True).parameters.values()
-    own = [option.replace(kind=charts.kind) for option in own]
-
-    @wraps(run)
-    def command(**options: Any) -> None:
-        given = {name: options.pop(name) for name in shared.parameters}
-        run(**options, request=request(**given))
-
-    parameters = [charts, *shared.parameters.values(), *own]
-    command.__dict__["__signature__"] = shared.replace(parameters=parameters)
-    command.__annotations__ = {option.name: option.annotation for option in parameters}
-    return command
+    overrides = parse_overrides(arguments.set, arguments.set_string, arguments.set_file)
+    return Request(arguments.case, arguments.values, overrides, set_options)

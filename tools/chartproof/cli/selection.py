@@ -5,8 +5,6 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import typer
-
 from chartproof import progress
 from chartproof.chart.config.near_misses import check_settings_names
 from chartproof.chart.source import repository
@@ -61,7 +59,7 @@ class Selection:
             echo(f"{pluralize(len(self.errors), 'chart')} could not be checked: {names}", err=True)
 
         codes = [error.exit_code for error in self.errors.values()]
-        raise typer.Exit(max([int(has_failed), *codes]))
+        raise SystemExit(max([int(has_failed), *codes]))
 
 
 def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | None) -> Selection:

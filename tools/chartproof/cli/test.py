@@ -1,62 +1,53 @@
 """`chartproof test`."""
 
-import shlex
+from argparse import SUPPRESS, ArgumentParser, Namespace
 from collections.abc import Iterable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import Annotated
+lazy import shlex
 
-import typer
-
-from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
+from chartproof.cli import options
 from chartproof.errors import VALUES_FOLDER_HINT, InputError
-from chartproof.terminal import echo, pluralize, sanitize
+from chartproof.terminal import echo, pluralize
 lazy from chartproof.cli.selection import select
 lazy from chartproof.testing.snapshots.location import CHART
 lazy from chartproof.testing.snapshots.report import color_of, failures, summary
 lazy from chartproof.testing.snapshots.run import run
 
-Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
-Migrate = Annotated[
-    bool, typer.Option("--migrate", help="Convert snapshots of 0.5.0, and accept no other change.")
-]
-Snapshots = Annotated[
-    str | None,
-    typer.Option(
-        "--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/{chart}/snapshots."
-    ),
-]
-# People try these options of `helm install`. They exist only so that the error can give advice.
-HelmOptions = Annotated[
-    list[str] | None, typer.Option("--values", "-f", "--repo", "--version", hidden=True)
-]
+
+def add_arguments(parser: ArgumentParser) -> None:
+    add = parser.add_argument
+    options.add_charts(parser)
+    options.add_cases(parser)
+    add("-u", "--update", action="store_true", help="Update the snapshots.")
+    migrate = "Convert snapshots of 0.5.0, and accept no other change."
+    add("--migrate", action="store_true", help=migrate)
+    add("--snapshots", metavar="FOLDER", help="Snapshot folder; default: tests/{chart}/snapshots.")
+    options.add_changed_since(parser)
+    options.add_jobs(parser, default=1)
+    # People try these options of `helm install`. They exist only so that the error can give advice.
+    add("-f", "--values", "--repo", "--version", dest="helm_option", help=SUPPRESS)
 
 
-def test(
-    charts: Charts = None,
-    cases: CaseNames = None,
-    update: Update = False,
-    migrate: Migrate = False,
-    snapshots: Snapshots = None,
-    changed_since: ChangedSince = None,
-    jobs: Jobs = 1,
-    helm_options: HelmOptions = None,
-) -> None:
+def test(arguments: Namespace) -> None:
     """Compare every case with its snapshots, as the pytest plugin does."""
-    if helm_options:
+    if arguments.helm_option is not None:
         raise InputError(
             "`chartproof test` has no option -f, --values, --repo or --version."
             " It tests each file values-NAME.yaml next to Chart.yaml",
             details=[VALUES_FOLDER_HINT],
         )
 
-    selection = select(charts, changed_since, jobs)
+    cases, snapshots = arguments.case, arguments.snapshots
+    selection = select(arguments.charts, arguments.changed_since, arguments.jobs)
     if snapshots and CHART not in snapshots and not selection.is_single:
         raise InputError(f"--snapshots {snapshots}: several charts need {CHART} in the folder")
 
     results = []
     outdated = []
-    work = partial(run, cases=cases or (), update=update, migrate=migrate, snapshots=snapshots)
+    work = partial(
+        run, cases=cases, update=arguments.update, migrate=arguments.migrate, snapshots=snapshots
+    )
     for chart, chart_results in selection.run(work):
         results += chart_results
         for failed, lines in failures(chart_results):
@@ -65,10 +56,10 @@ def test(
             outdated.append(str(chart))
 
     if outdated:
-        options = [f"--case={name}" for name in cases or ()]
+        repeated = [f"--case={name}" for name in cases]
         if snapshots:
-            options.append(f"--snapshots={snapshots}")
-        command = shlex.join(["chartproof", "test", *outdated, "--update", *options])
+            repeated.append(f"--snapshots={snapshots}")
+        command = shlex.join(["chartproof", "test", *outdated, "--update", *repeated])
         echo(f"If the chart is right, run: {command}")
 
     for line in summary(results, len(selection.charts) - len(selection.errors)):
@@ -78,7 +69,7 @@ def test(
 
 def _print_failure(chart: Path, cases: Sequence[str], lines: Iterable[str]) -> None:
     heading = f"FAILED {chart}, {pluralize(len(cases), 'case')}: {', '.join(cases)}"
-    typer.secho(sanitize(heading), bold=True)
+    echo(heading, style="bold")
     for line in lines:
-        typer.secho(sanitize(line), fg=color_of(line))
+        echo(line, style=color_of(line))
     echo("")
