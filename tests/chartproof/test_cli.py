@@ -284,6 +284,10 @@ def test_options_may_stand_between_the_arguments(run: Run) -> None:
     assert run("diff", NOTES, "--output", "json", NOTES).code == 0
 
 
+def test_value_of_an_option_may_start_with_a_dash(run: Run) -> None:
+    assert run("diff", NOTES, NOTES, "--username", "me", "--password", "-Zq8madeUp").code == 0
+
+
 def test_without_a_command_the_help_is_an_error(run: Run) -> None:
     assert run() == (2, "", run("--help").out)
 

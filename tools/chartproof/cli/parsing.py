@@ -1,7 +1,7 @@
 """Parsing a command line. Each command is a function, whose docstring is its help."""
 
 from argparse import ArgumentParser, ArgumentTypeError, HelpFormatter, Namespace
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 lazy import textwrap
 
@@ -43,13 +43,22 @@ def run_command(program: str, commands: Commands, words: Sequence[str]) -> bool:
     )
     commands[command](parser)
 
-    arguments, unknown = parser.parse_known_intermixed_args(words[1:])
+    arguments, unknown = parser.parse_known_intermixed_args([*_join_values(parser, words[1:])])
     if unknown:
         # argparse would also print the value of a misspelled option, which may be a password.
         raise InputError(f"{unknown[0].partition('=')[0]}: unknown argument. See `{name} --help`")
 
     command(arguments)
     return True
+
+
+def _join_values(parser: ArgumentParser, words: Sequence[str]) -> Iterator[str]:
+    """Turn `--password -x` into `--password=-x`. argparse would take that value for an option."""
+    remaining = iter(words)
+    for word in remaining:
+        option = parser._option_string_actions.get(word)
+        value = next(remaining, None) if option and option.nargs is None else None
+        yield word if value is None else f"{word}={value}"
 
 
 def between(lowest: int, highest: float = inf, kind: type = int) -> Callable[[str], float]:
