@@ -5,13 +5,20 @@ import io
 import re
 import tarfile
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from functools import lru_cache
 
 _SCHEMA = re.compile(r"[^/]+(?:/charts/[^/]+)*/values\.schema\.json")
+_END = bytes(2 * tarfile.BLOCKSIZE)
 Files = Mapping[str, bytes]
 """File contents by name, in archive order."""
 FileChange = Callable[[str, bytes], bytes | None]
 """Takes a file's name and content, and returns new content, or None to drop the file."""
+
+
+class _Packed(bytes):
+    """An archive that remembers its files, so that nothing has to unpack it."""
+
+    files: tuple[tuple[str, bytes], ...]
 
 
 def is_schema(name: str) -> bool:
@@ -33,10 +40,7 @@ def add_file(archive: bytes, path: str, content: bytes) -> bytes:
     with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
         top = next(iter(tar)).name.partition("/")[0]
 
-    entry = tarfile.TarInfo(f"{top}/{path}")
-    entry.size = len(content)
-    padding = bytes(-len(content) % tarfile.BLOCKSIZE)
-    return gzip.compress(entry.tobuf() + content + padding) + archive
+    return gzip.compress(_entry(f"{top}/{path}", content)) + archive
 
 
 def unpack_files(archive: bytes) -> Files:
@@ -46,18 +50,27 @@ def unpack_files(archive: bytes) -> Files:
 
 def entries(archive: bytes) -> list[tuple[str, bytes]]:
     """Return each file's name and content, in order. A name may come twice."""
+    if isinstance(archive, _Packed):
+        return [*archive.files]
     with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
         return [(entry.name, file.read()) for entry in tar if (file := tar.extractfile(entry))]
 
 
 def pack_files(files: Iterable[tuple[str, bytes]]) -> bytes:
     """Pack files without compression, because renders unpack them again."""
-    buffer = io.BytesIO()
-    # GNU entries are four times as fast to write as the default PAX ones.
-    options: dict[str, Any] = {"compresslevel": 0, "format": tarfile.GNU_FORMAT}
-    with tarfile.open(fileobj=buffer, mode="w:gz", **options) as tar:
-        for name, content in files:
-            entry = tarfile.TarInfo(name)
-            entry.size = len(content)
-            tar.addfile(entry, io.BytesIO(content))
-    return buffer.getvalue()
+    listed = tuple(files)
+    blocks = b"".join([*(_entry(name, content) for name, content in listed), _END])
+    archive = _Packed(gzip.compress(blocks, compresslevel=0))
+    archive.files = listed
+    return archive
+
+
+def _entry(name: str, content: bytes) -> bytes:
+    return _header(name, len(content)) + content + bytes(-len(content) % tarfile.BLOCKSIZE)
+
+
+@lru_cache(maxsize=4096)  # Each rewrite of a chart packs mostly the same files again.
+def _header(name: str, size: int) -> bytes:
+    entry = tarfile.TarInfo(name)
+    entry.size = size
+    return entry.tobuf(tarfile.GNU_FORMAT)  # Four times as fast as the default, PAX.
