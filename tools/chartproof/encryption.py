@@ -2,8 +2,9 @@
 
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 from chartproof.errors import ChartproofError
@@ -30,17 +31,17 @@ def find_encrypted(files: Sequence[Path]) -> list[Path]:
 
 def find_decrypted(files: Sequence[Path]) -> list[Path]:
     """Return the files that are stored encrypted, but may be plain text in the checkout."""
-    filtered = _decrypted_by_git(files)
-    return [
-        file for file in files if file.resolve() in filtered or _DECRYPTED_COPY.search(file.name)
-    ]
+    real = {file: file.resolve() for file in files}
+    filtered = _decrypted_by_git(real.values())
+    return [file for file in files if real[file] in filtered or _DECRYPTED_COPY.search(file.name)]
 
 
-def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
-    """Return the resolved paths of the files that a git filter, such as git-crypt, decrypts."""
+def _decrypted_by_git(files: Iterable[Path]) -> set[Path]:
+    """Return those of the resolved files that a git filter, such as git-crypt, decrypts."""
     by_clone: dict[Path, list[bytes]] = {}
-    for file in map(Path.resolve, files):
-        if clone := find_clone(file):
+    clone_of = cache(find_clone)
+    for file in files:
+        if clone := clone_of(file.parent):
             by_clone.setdefault(clone, []).append(os.fsencode(file) + b"\0")
 
     found: set[Path] = set()

@@ -4,6 +4,7 @@ import errno
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cached_property
 from pathlib import Path
 
 from chartproof.errors import ChartproofError, InputError
@@ -27,11 +28,27 @@ class Workspace:
 
     def __init__(self, folder: Path) -> None:
         self.folder = Path(os.path.realpath(folder))
-        self.clone = find_clone(self.folder)
-        self.settings_folder = self._find_settings_folder()
+        self._ignored: dict[Path, set[Path] | None] = {}
+
+    @cached_property
+    def clone(self) -> Path | None:
+        """The root of the git clone that contains `self.folder`, or None."""
+        return find_clone(self.folder)
+
+    @cached_property
+    def settings_folder(self) -> Path | None:
         """The closest folder that has a chartproof.yaml and is not a chart, or None."""
-        self.root = self.clone or self.settings_folder or self.folder
-        self._ignored: dict[Path, set[Path]] = {}
+        for folder in (self.folder, *self.folder.parents):
+            if os.path.lexists(folder / SETTINGS_FILE) and not is_chart(folder):
+                return folder
+            if folder == self.clone:
+                break
+        return None
+
+    @property
+    def root(self) -> Path:
+        """The project's top folder."""
+        return self.clone or self.settings_folder or self.folder
 
     def repository_root(self, start: Path) -> Path:
         """Return the folder that holds the snapshots and the baseline.
@@ -87,7 +104,7 @@ class Workspace:
         Outside a clone, any chart may be read. In a clone, the chart must be in the clone too. Git
         must not ignore it, unless git also ignores `self.folder`.
         """
-        is_bounded = self.clone is not None and not self._git_ignores(self.folder)
+        is_bounded = self.clone is not None and not self._is_folder_ignored
         try:
             real = self.resolve(path) if is_bounded else self._real_path(path)
         except InputError:
@@ -108,26 +125,32 @@ class Workspace:
         If git ignores `self.folder` as a whole, as it may a build folder, the files in it don't
         count as ignored.
         """
-        if self._git_ignores(self.folder):
+        if self._is_folder_ignored:
             return not real.is_relative_to(self.folder) and self._git_ignores(real)
         return self._git_ignores(real)
 
+    @cached_property
+    def _is_folder_ignored(self) -> bool:
+        return self._git_ignores(self.folder)
+
     def _git_ignores(self, real: Path) -> bool:
-        clone = self.clone
-        if clone is None or not real.is_relative_to(clone):
+        if self.clone is None or real in (self.clone, real.parent):
             return False
+        ignored = self._ignored_in(real.parent)
+        return ignored is None or real in ignored
 
-        folder = clone
-        for name in real.relative_to(clone).parts:
-            if folder not in self._ignored:
-                is_clone = os.path.lexists(folder / ".git")  # A submodule counts too.
-                inherited = self._ignored.get(folder.parent, set())
-                self._ignored[folder] = _list_ignored(folder) if is_clone else inherited
-
-            if folder / name in self._ignored[folder]:
-                return True
-            folder /= name
-        return False
+    def _ignored_in(self, folder: Path) -> set[Path] | None:
+        """Return what git ignores in a folder's clone, or None if it ignores the whole folder."""
+        if folder not in self._ignored:
+            if not folder.is_relative_to(self.root):
+                self._ignored[folder] = set()
+            elif self._git_ignores(folder):
+                self._ignored[folder] = None
+            elif os.path.lexists(folder / ".git"):  # A submodule counts too.
+                self._ignored[folder] = _list_ignored(folder)
+            else:
+                self._ignored[folder] = self._ignored_in(folder.parent)
+        return self._ignored[folder]
 
     def _real_path(self, path: Path) -> Path:
         # Without `strict`, realpath treats a component that it can't examine as a plain folder,
@@ -139,14 +162,6 @@ class Workspace:
         except OSError as error:
             problem = "links in a circle" if error.errno == errno.ELOOP else error.strerror
             raise InputError(f"{path}: leads to no file: {problem}") from error
-
-    def _find_settings_folder(self) -> Path | None:
-        for folder in (self.folder, *self.folder.parents):
-            if os.path.lexists(folder / SETTINGS_FILE) and not is_chart(folder):
-                return folder
-            if folder == self.clone:
-                break
-        return None
 
 
 def _is_in_git_folder(relative: Path) -> bool:
