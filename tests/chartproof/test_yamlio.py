@@ -51,7 +51,7 @@ def test_redefined_anchor_is_accepted() -> None:
 
 def test_excessive_aliasing_is_detected() -> None:
     levels = [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]" for n in range(1, 8)]
-    for bomb in ("\n".join(["a0: &a0 [x]", *levels]), "a: &a\n  b: [*a]"):
+    for bomb in ("\n".join(["a0: &a0 [x]", *levels]), "a: &a\n  b: [*a]", "[&-x [*-x]]"):
         with pytest.raises(LimitError, match="excessive aliasing"):
             yamlio.load(bomb)
 

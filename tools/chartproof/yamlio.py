@@ -22,7 +22,7 @@ from chartproof import files, yaml_limits
 from chartproof.errors import InputError
 from chartproof.paths import FieldPath
 from chartproof.scalars import read_plain
-from chartproof.secret_names import hide_secret
+lazy from chartproof.secret_names import hide_secret
 
 _TAGS = {
     bool: "tag:yaml.org,2002:bool",
@@ -37,6 +37,8 @@ _UNLIMITED = -1
 _MAX_QUOTED_LENGTH = 1000
 _QUOTED_NAME = re.compile(r"\b(tag|alias|anchor|handle) ['\"].*")
 """Matches a name in PyYAML's message. It may be an unquoted password that starts with `!`."""
+_ANCHOR_INITIAL, _ALIAS_INITIAL = re.compile(r"&(?=(\S))"), re.compile(r"\*(?=(\S))")
+"""A text has no alias unless these two find the same character. A CRD's `&&` isn't enough."""
 _LINE_WITH_BOM = "\n\ufeff"
 """Joining two files can leave a byte order mark at the start of a line."""
 NOT_UTF8 = "not UTF-8 text. Save it as UTF-8"
@@ -132,7 +134,7 @@ def compose(text: str, count: int | None = None) -> list[Node]:
             raise
         nodes = [*islice(yaml.compose_all(text, Loader=_PythonLoader), count)]
 
-    if "&" in text and "*" in text:
+    if {*_ANCHOR_INITIAL.findall(text)} & {*_ALIAS_INITIAL.findall(text)}:
         yaml_limits.check_aliases(nodes, text)
     return nodes
 

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from functools import cache, lru_cache
-from importlib.resources import files
 from itertools import count
 from typing import Any
+lazy from importlib.resources import files
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm.archive import pack_files
@@ -163,6 +163,7 @@ def _actions_for_tpl(chart: Chart) -> frozenset[str]:
         string.replace('\\"', '"')
         for text in chart.templates.values()
         for action in actions(text)
+        if "{{" in action.rest
         for string in re.findall(STRING, action.text)
     ]
     return frozenset(_random_actions([others, chart.values, strings]))

@@ -15,7 +15,7 @@ GAP = "\0"
 _ACTION = re.compile(
     rf"""\{{\{{(?P<trim>-(?=\s))?\s*(?:
       /\*.*?\*/\s*-?\}}\}}
-    | (?P<word>[a-z]*)(?P<rest>(?>(?:{STRING}|(?!\}}\}}).)*))\}}\}}
+    | (?P<word>[a-z]*)(?P<rest>(?>(?:[^"`'}}]+|{STRING}|(?!\}}\}}).)*))\}}\}}
     )""",
     re.DOTALL | re.VERBOSE,
 )
