@@ -7,6 +7,7 @@ ONLY=TEXT selects the rows with that text in their name. The table is Markdown.
 import json
 import os
 import sys
+from typing import Any
 
 from chartproof.errors import ChartproofError
 from tests.benchmarks.interfaces import charts, workers
@@ -48,31 +49,31 @@ def run(row: Row) -> Result:
     usual, large = (row.measure(row.usual_size * factor, rounds) for factor in (1, FACTOR))
     result = Result(row, usual, large)
 
-    figures = {name: f"{ratio:g}" for name, ratio in ratios(result).items()}
+    figures = ratios(result)
     print(
         _line(
             row.name,
             f"{row.usual_size:,} {row.unit}",
             _both(usual[OURS], large[OURS], "{0.wall:.2f}"),
             _both(usual[OURS], large[OURS], "{0.cpu:.2f}"),
-            figures["growth"],
+            str(figures["growth"]),
             _both(usual[OURS], large[OURS], "{0.peak_mb:.0f}"),
             f"{result.peer}, {large[result.peer].peak_mb:.0f} MB" if result.peer else "",
-            figures.get("speed_by_cpu", ""),
-            figures.get("speed_by_clock", ""),
+            " → ".join(map(str, figures.get("speed_by_cpu", ()))),
+            " → ".join(map(str, figures.get("speed_by_clock", ()))),
         ),
         flush=True,
     )
     return result
 
 
-def ratios(result: Result) -> dict[str, float]:
-    """Return the growth, and our speed on the large input as a multiple of the peer's."""
-    figures = {"growth": round(result.growth, 1)}
+def ratios(result: Result) -> dict[str, Any]:
+    """Return the growth, and our speed at both sizes as a multiple of the peer's."""
+    figures: dict[str, Any] = {"growth": round(result.growth, 1)}
     if result.peer:
-        ours, peer = result.large[OURS], result.large[result.peer]
-        figures["speed_by_cpu"] = round(peer.cpu / ours.cpu, 2)
-        figures["speed_by_clock"] = round(peer.wall / ours.wall, 2)
+        pairs = [(costs[OURS], costs[result.peer]) for costs in (result.usual, result.large)]
+        figures["speed_by_cpu"] = [round(peer.cpu / ours.cpu, 2) for ours, peer in pairs]
+        figures["speed_by_clock"] = [round(peer.wall / ours.wall, 2) for ours, peer in pairs]
     return figures
 
 
