@@ -340,6 +340,18 @@ def test_help_loads_neither_the_engine_nor_a_kubernetes_client() -> None:
     assert done.stdout == "[]\n"
 
 
+def test_small_passing_test_loads_no_thread_pool_and_no_code_for_failures(tmp_path: Path) -> None:
+    chart = shutil.copytree(NOTES, tmp_path / "chart")
+    shell.run([CHARTPROOF, "test", chart, "--update"], cwd=tmp_path)
+
+    timed = shell.run([CHARTPROOF, "test"], cwd=tmp_path, env={"PYTHONPROFILEIMPORTTIME": "1"})
+
+    loaded = set(re.findall(r"\| +(\S+)$", timed.stderr, re.M))
+    needless = {"argcomplete", "concurrent", "difflib", "jsonschema_rs", "multiprocessing", "rich"}
+    assert "helm_python" in loaded
+    assert loaded & needless == set()
+
+
 @pytest.mark.parametrize("columns", [80, 120])
 @pytest.mark.parametrize("command", ["", *(command.__name__ for command in COMMANDS)])
 def test_help_is_plain_text_that_fits_the_terminal(

@@ -2,12 +2,12 @@
 
 import gc
 import sys
-import traceback
-from contextlib import suppress
+lazy import traceback
+lazy from contextlib import suppress
 
 from chartproof.chart.helm import go_runtime
-from chartproof.errors import SUPPORTED_SYSTEMS
-from chartproof.terminal import echo
+lazy from chartproof.errors import SUPPORTED_SYSTEMS
+lazy from chartproof.terminal import echo
 
 
 def main() -> None:

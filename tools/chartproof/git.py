@@ -2,14 +2,14 @@
 
 import os
 import re
-import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
+lazy import subprocess
 
 from chartproof.errors import ChartproofError, InputError
-from chartproof.shell import failure, trusted_path
+lazy from chartproof.shell import failure, trusted_path
 
 _MISSING_OBJECT = re.compile("lazy fetching disabled|unable to read|failed to unpack")
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"

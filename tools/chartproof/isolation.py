@@ -5,14 +5,14 @@ or abandons a render that exceeds a limit.
 """
 
 import os
-import subprocess
 import sys
 import threading
 from collections.abc import Callable, Generator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
+lazy import subprocess
+lazy from concurrent.futures import ThreadPoolExecutor
+lazy from multiprocessing.connection import Connection, Pipe
 
 from chartproof.errors import ChartproofError, user_errors
 

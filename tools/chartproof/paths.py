@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from chartproof.secret_names import hide_secret_in_key
+lazy from chartproof.secret_names import hide_secret_in_key
 
 FieldPath = tuple[str | int, ...]
 """The location of a field: keys, list indices or item names, starting at the root."""

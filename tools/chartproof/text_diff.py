@@ -3,14 +3,14 @@
 from bisect import bisect
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from difflib import Match
 from itertools import pairwise, takewhile
+lazy from difflib import Match
 
 import yaml
 
 from chartproof import yamlio
 from chartproof.paths import FieldPath, Item, format_path
-from chartproof.similarity import LineMatcher
+lazy from chartproof.similarity import LineMatcher
 
 CONTEXT_LINES = 3
 PATH, OLD, NEW, CONTEXT = "@", "-", "+", " "

@@ -1,8 +1,8 @@
 """A thread pool for renders."""
 
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from operator import call
+lazy from concurrent.futures import ThreadPoolExecutor
 
 THREADS = 2
 

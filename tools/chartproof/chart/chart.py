@@ -17,13 +17,13 @@ from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_f
 from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
 from chartproof.chart.source.downloads import describe_outdated, find_archive
-from chartproof.chart.templates.includes import Includes
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, strip_external_refs
 from chartproof.errors import InputError
 from chartproof.paths import fields
 from chartproof.workspace import is_chart
+lazy from chartproof.chart.templates.includes import Includes
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
-from urllib.parse import urldefrag, urljoin
+lazy from urllib.parse import urldefrag, urljoin
 
 from chartproof.paths import FieldPath, dig, fields, leaves, parse_pointer
 

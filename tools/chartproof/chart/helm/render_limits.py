@@ -8,7 +8,6 @@ import resource
 import sys
 import time
 from collections.abc import Callable
-from concurrent.futures import Future
 from threading import Thread
 
 from chartproof.errors import InputError
@@ -41,13 +40,16 @@ def call[Result](render: Callable[[], Result], case: str) -> Result:
             raise RunawayError(message)
 
     seconds = _seconds()
-    future: Future[Result] = Future()
+    outcome: list[Result | Exception] = []
     # Python would wait for an executor's thread when it exits.
-    thread = Thread(target=_complete, args=(future, render), daemon=True)
+    thread = Thread(target=_complete, args=(outcome, render), daemon=True)
     if problem := _run(thread, seconds):
         _abandoned[thread] = f"case {case}: {problem}" if case else problem
         raise RunawayError(_abandoned[thread])
-    return future.result()
+
+    if isinstance(result := outcome.pop(), Exception):
+        raise result
+    return result
 
 
 def _run(thread: Thread, seconds: int) -> str | None:
@@ -71,11 +73,11 @@ def _run(thread: Thread, seconds: int) -> str | None:
             )
 
 
-def _complete[Result](future: Future[Result], render: Callable[[], Result]) -> None:
+def _complete[Result](outcome: list[Result | Exception], render: Callable[[], Result]) -> None:
     try:
-        future.set_result(render())
+        outcome.append(render())
     except Exception as error:
-        future.set_exception(error)
+        outcome.append(error)
 
 
 def _peak_mib() -> int:

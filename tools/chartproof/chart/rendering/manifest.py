@@ -12,9 +12,9 @@ import yaml
 
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
-from chartproof.chart.templates import source_map
 from chartproof.errors import ChartproofError, Place
 from chartproof.paths import FieldPath, Item, dig, fields, format_path
+lazy from chartproof.chart.templates import source_map
 
 HOOK = "helm.sh/hook"
 # The pattern starts with a literal, which Python finds much faster than a line's start.

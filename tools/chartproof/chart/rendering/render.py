@@ -10,11 +10,11 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk, kube_version
 from chartproof.chart.helm.helm_sdk import CrdCache, Rendered
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.chart.rendering import schema_errors, template_errors
 from chartproof.chart.rendering.long_texts import render_shortened
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError, InputError, forgotten_chart_hint
+lazy from chartproof.chart.rendering import schema_errors, template_errors
 
 # helm.sh/helm/v4 pkg/release/v1/util/kind_sorter.go
 INSTALL_ORDER = (

@@ -11,11 +11,11 @@ from chartproof.chart.config.file import (
     published_chart,
     shared_sections,
 )
-from chartproof.chart.source.inputs import find_inputs, follow_links
 from chartproof.chart.source.loader import read_metadata
 from chartproof.errors import VALUES_FOLDER_HINT, ChartproofError, InputError
 from chartproof.git import Git, find_clone, find_superproject
 from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
+lazy from chartproof.chart.source.inputs import find_inputs, follow_links
 
 
 def find_charts(paths: Sequence[Path]) -> list[Path]:

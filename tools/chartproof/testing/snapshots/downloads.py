@@ -4,8 +4,8 @@ import re
 from base64 import b64encode
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from hashlib import sha256
 from typing import Any
+lazy from hashlib import sha256
 
 from chartproof import yamlio
 from chartproof.chart.chart import Chart

@@ -21,17 +21,17 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
 from chartproof.testing.snapshots import files, migration
 from chartproof.testing.snapshots.downloads import Downloads
-from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
-from chartproof.testing.snapshots.line_endings import other_checkouts
 from chartproof.testing.snapshots.location import read_pins
-from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.real_secrets import may_render_real_secrets
 from chartproof.testing.snapshots.report import Result, SnapshotChange
 from chartproof.testing.snapshots.texts import Reread, render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
+lazy from chartproof.testing.snapshots.explain import explain
+lazy from chartproof.testing.snapshots.line_endings import other_checkouts
+lazy from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 
 DEFAULT = "default"
 """The name of the case whose snapshots the other cases share.
@@ -39,6 +39,8 @@ DEFAULT = "default"
 It renders the chart's defaults, unless the chart defines a case of this name.
 """
 _VALUES_LINE = re.compile(r"^ *(?!#|---\s*(?:#|$)|\.\.\.|\{\})\S", re.MULTILINE)
+_WORTH_THREADS = 500_000
+"""With fewer bytes of templates to render, threads cost more than they save."""
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
 
@@ -71,11 +73,12 @@ class Suite:
         return sorted(folder.name for folder in folders if files.holds_any(folder))
 
     def prerender(self, names: Sequence[str]) -> None:
-        """Render cases in parallel. `check` reports any error."""
+        """Render a large suite's cases in parallel. `check` reports any error."""
         with suppress(ChartproofError):
-            # Load these now, or each thread would load them.
-            _ = self._chart, self._downloads, self._masked_cases
-            parallel_map(self._try_render, names)
+            if len(self._chart.archive) * len(names) > _WORTH_THREADS:
+                # The first render fills the caches. Two threads would both do that work.
+                self._try_render(names[0])
+                parallel_map(self._try_render, names[1:])
 
     def check_masks(self, names: Collection[str]) -> list[Result]:
         """If `names` has every case, raise InputError for the mask paths that match in none.

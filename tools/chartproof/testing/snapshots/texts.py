@@ -3,8 +3,8 @@
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
-from hashlib import sha256
 from typing import Any, NamedTuple
+lazy from hashlib import sha256
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
