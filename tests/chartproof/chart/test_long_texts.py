@@ -64,9 +64,9 @@ def test_output_and_errors_stay_the_same(
 def test_helm_gets_no_long_text_of_a_large_chart(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    chart = write_chart(tmp_path, {"templates/a.yaml": LONG * 50})
+    chart = write_chart(tmp_path, {"templates/a.yaml": LONG * 60})
     render = Mock(wraps=helm_sdk.render)
     monkeypatch.setattr(helm_sdk, "render", render)
 
-    assert render_files(chart, {}, RenderOptions()).files == {"shop/templates/a.yaml": LONG * 50}
+    assert render_files(chart, {}, RenderOptions()).files == {"shop/templates/a.yaml": LONG * 60}
     assert len(render.call_args.args[0]) < len(chart.archive) / 50
