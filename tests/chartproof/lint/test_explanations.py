@@ -1,7 +1,6 @@
 """Every finding id has documentation, which `lint --explain` prints."""
 
 import pytest
-import typer
 
 from chartproof.chart.config.cases import Case
 from chartproof.cli.lint import explain
@@ -39,8 +38,7 @@ def test_explain_prints_documentation_and_example_for_every_id(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     for check in EXPLAINED.values():
-        with pytest.raises(typer.Exit):
-            explain(check.id)
+        explain(check.id)
         text, _, example = capsys.readouterr().out.partition("\nExample (")
         assert text == f"{check.id}\n\n{check.documentation}\n"
         assert ("\n- " in example or "\n+ " in example) == (check.id in RULES)

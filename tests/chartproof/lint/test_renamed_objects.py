@@ -1,12 +1,14 @@
 """A mistake is one finding, although cases give its object different names."""
 
+import io
 import json
+from contextlib import redirect_stdout
 from pathlib import Path
 
 import pytest
-from typer.testing import CliRunner
 
-from chartproof.cli.main import app
+from chartproof.cli.main import COMMANDS
+from chartproof.cli.parsing import run_command
 from tests.support.inline import write_chart
 
 TEMPLATE = """\
@@ -36,7 +38,10 @@ def cases_of_errors(folder: Path, other: str, waivers: str = "") -> list[list[st
     }
     write_chart(folder, files)
 
-    report = CliRunner().invoke(app, ["lint", str(folder), "--quick", "--output=json"]).stdout
+    with redirect_stdout(io.StringIO()) as output, pytest.raises(SystemExit):
+        run_command("chartproof", COMMANDS, ["lint", str(folder), "--quick", "--output=json"])
+
+    report = output.getvalue()
     errors = (it for it in json.loads(report) if it["severity"] == "error" and not it.get("waived"))
     return sorted(sorted(error["cases"]) for error in errors)
 

@@ -25,6 +25,7 @@ from chartproof.lint.waivers import (
     waivers_of,
 )
 from tests.support.charts import CHARTS
+from tests.support.command_line import runner
 
 KEY = "reference-names-a-key"
 FINDING = Finding(
@@ -249,19 +250,19 @@ def test_helm_lint_finding_can_be_waived(chart_with_waivers: Callable[[str], Cha
 
 
 def test_command_passes_if_every_error_is_waived(
-    chart_with_waivers: Callable[[str], Chart], capsys: pytest.CaptureFixture[str]
+    chart_with_waivers: Callable[[str], Chart],
+    capsys: pytest.CaptureFixture[str],
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    from chartproof.cli.main import app
-
+    run = runner(monkeypatch, capsys, "lint")
     chart = chart_with_waivers(f"- {{rule: {KEY}, reason: made by hand}}\n")
     found = lint_with_waivers(chart, [Case("defaults")])
     others = {finding.rule for finding in found.kept if finding.severity is Severity.ERROR}
     more = "".join(f"- {{rule: {rule}, reason: not today}}\n" for rule in sorted(others))
     chart = chart_with_waivers(f"- {{rule: {KEY}, reason: made by hand}}\n{more}")
-    assert app(["lint", str(chart.path)], standalone_mode=False) in (0, None)
-    out = capsys.readouterr().out
+    code, out, _ = run(chart.path)
+    assert code == 0
     assert f"[{KEY}]" not in out
     assert " waived in 1 case: defaults\n" in out
-    app(["lint", str(chart.path), "--output", "json"], standalone_mode=False)
-    reasons = {one["waived"] for one in json.loads(capsys.readouterr().out)}
+    reasons = {one["waived"] for one in json.loads(run(chart.path, "--output", "json").out)}
     assert {None, "made by hand"} <= reasons

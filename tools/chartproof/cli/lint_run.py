@@ -5,8 +5,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
-import typer
-
 from chartproof.chart.chart import Chart
 from chartproof.cli.request import Request
 from chartproof.cli.selection import Selection
@@ -66,7 +64,7 @@ class LintRun:
         document = FORMATS[output]([*broken, *shown], waived)
         if output == "github":
             # Our `echo` would disarm these workflow commands. `as_github` has escaped their text.
-            typer.echo(document)
+            print(document, flush=True)  # noqa: T201
         else:
             echo(document)
 

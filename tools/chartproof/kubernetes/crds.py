@@ -8,10 +8,10 @@ from typing import Any
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.schemas import Schemas, Violation, group_of
-from chartproof.kubernetes.served import schemas_of
-from chartproof.kubernetes.structural import validate_structural
 from chartproof.paths import dig, each, fields
+lazy from chartproof.kubernetes.schemas import Schemas, Violation, group_of
+lazy from chartproof.kubernetes.served import schemas_of
+lazy from chartproof.kubernetes.structural import validate_structural
 
 CRD = "CustomResourceDefinition"
 Definition = dict[str, Any]

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.kubernetes.pods import Pod
 from chartproof.paths import FieldPath, each, fields
+lazy from chartproof.kubernetes.pods import Pod
 
 InvalidName = tuple[FieldPath, str]
 """The path of an invalid name, and the problem."""
