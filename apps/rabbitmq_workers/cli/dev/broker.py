@@ -49,7 +49,7 @@ PROGRESS_SECONDS = 10.0
 """How often to say what a starting broker is doing."""
 LAST_LINES = 5
 COLOR = re.compile(r"\x1b\[[\d;]*m")
-DEVCLUSTER_MODULES = ("devcluster", "certifi", "cryptography", "kr8s", "rattler", "typer")
+DEVCLUSTER_MODULES = ("devcluster", "certifi", "cryptography", "kr8s", "rattler")
 """An editable install of chartproof has devcluster, but not the packages that devcluster needs."""
 
 

@@ -28,7 +28,7 @@ def test_devcluster_with_its_packages_runs_in_this_python() -> None:
     assert _rootless_launch(1, 2).command[0] == sys.executable
 
 
-@pytest.mark.parametrize("package", ["certifi", "cryptography", "kr8s", "rattler", "typer"])
+@pytest.mark.parametrize("package", ["certifi", "cryptography", "kr8s", "rattler"])
 def test_devcluster_that_lacks_a_package_is_run_by_make_which_installs_it(
     monkeypatch: pytest.MonkeyPatch, package: str
 ) -> None:
