@@ -14,12 +14,14 @@ from tempfile import TemporaryDirectory
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
+from chartproof.chart.source.environment_files import find_environment_files
 from chartproof.chart.source.inputs import find_inputs
+from chartproof.chart.source.loader import staged
 from chartproof.encryption import find_decrypted
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
-from chartproof.publish.passwords import check_no_passwords
+from chartproof.publish.environments import check_unread, files_without
 from chartproof.shell import trusted_path
 
 SOURCE_DATE_EPOCH = "SOURCE_DATE_EPOCH"
@@ -35,6 +37,8 @@ class Package:
     path: Path
     digest: str
     """SHA-256 in hexadecimal."""
+    left_out: tuple[Path, ...] = ()
+    """The environments' files, which the archive lacks."""
 
 
 @dataclass(frozen=True)
@@ -58,14 +62,14 @@ def package(
     """Package a chart folder into `destination`. The same files give the same bytes.
 
     With `key`, also write its signature to ARCHIVE.prov.
-    Raises InputError for an invalid chart or key, uncommitted changes, missing subcharts or a
-    file with passwords.
+    Raises InputError for an invalid chart or key, uncommitted changes, missing subcharts, a
+    decrypted file, or a template that reads an environment's file.
     """
     if chart.is_file():
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
 
     loaded = Chart.load(chart)
-    if loaded.download:
+    if not loaded.source:
         raise InputError(
             f"{chart}: has only values for {loaded.name}, so there is no chart to package."
             f" To deploy the values, give Helm {loaded.download} and your values files"
@@ -73,12 +77,13 @@ def package(
 
     _check_dependencies(loaded)
     _check_no_decrypted_files(loaded)
-    check_no_passwords(loaded)
+    left_out = find_environment_files(loaded.source)
+    check_unread(loaded, loaded.source, left_out)
     if not allow_dirty:
         _check_committed(chart)
 
     modified = _file_time()
-    with loaded.on_disk() as copy, TemporaryDirectory() as folder:
+    with staged(files_without(loaded.source, left_out)) as copy, TemporaryDirectory() as folder:
         for file in copy.rglob("*"):
             os.utime(file, (modified, modified))
 
@@ -96,7 +101,7 @@ def package(
     write(target, content)
     if provenance:
         write(destination / f"{archive.name}.prov", provenance)
-    return Package(target, hashlib.sha256(content).hexdigest())
+    return Package(target, hashlib.sha256(content).hexdigest(), tuple(sorted(left_out)))
 
 
 def _sign(archive: Path, key: SigningKey) -> bytes:
