@@ -375,7 +375,15 @@ def test_folder_that_cannot_be_written_is_reported(tmp_path: Path, chartproof: R
 @pytest.mark.parametrize("missing", [None, "index.yaml"], ids=["listed", "unlisted"])
 @pytest.mark.parametrize(
     ("first", "second"),
-    [("3.0.0", "v3.0.0"), ("3.0.0", "3.0"), ("v3", "3.0.0"), ("v3.0.0-rc.1", "3.0.0-rc.1")],
+    [
+        ("3.0.0", "v3.0.0"),
+        ("3.0.0", "3.0"),
+        ("v3", "3.0.0"),
+        ("v3.0.0-rc.1", "3.0.0-rc.1"),
+        ("3.0.0", "3.0.0+b2"),
+        ("3.0.0+b2", "v3.0"),
+        ("3.0.0-rc.1", "3.0.0-rc.1+b2"),
+    ],
 )
 def test_another_spelling_of_a_published_version_is_refused(
     site: Path, tmp_path: Path, chartproof: Run, first: str, second: str, missing: str | None
@@ -396,6 +404,15 @@ def test_two_spellings_of_a_version_in_one_command_are_refused(tmp_path: Path) -
     archives = [packed(tmp_path, version=version) for version in ("3.0.0", "v3.0.0")]
 
     with pytest.raises(InputError, match=r"shop v3\.0\.0 was already given as .*shop-3\.0\.0"):
+        read_archives(archives)
+
+
+def test_build_and_its_plain_version_are_refused_together(tmp_path: Path) -> None:
+    versions = ("3.0.0+b1", "3.0.0+b2", "3.0.0-rc.1", "3.0.0")
+    archives = [packed(tmp_path, version=version) for version in versions]
+
+    assert len(read_archives(archives[:3])) == 3
+    with pytest.raises(InputError, match=r"shop 3\.0\.0 was already given as .*shop-3\.0\.0\+b1"):
         read_archives(archives)
 
 

@@ -32,6 +32,12 @@ class Version(semver.Version):
         return [f"{v}{'.'.join(map(str, numbers))}{suffix}" for numbers in kept for v in ("", "v")]
 
 
-def normalize(version: str) -> str:
-    """Return the standard spelling of a version, such as `3.0.0` for `v3.0`, if it is valid."""
-    return str(Version.read(version) or version)
+def is_same_version(one: str, other: str) -> bool:
+    """Return whether Helm may install either version for a user who asks for one of them.
+
+    That holds for `3.0.0` and `v3.0` or `3.0.0+b2`, but not for two different builds.
+    """
+    first, second = Version.read(one), Version.read(other)
+    if not (first and second):
+        return one == other
+    return first == second and len({first.build, second.build} - {None}) < 2

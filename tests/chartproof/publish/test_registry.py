@@ -224,7 +224,10 @@ def test_interrupted_push_fails_and_a_rerun_completes(host: str, tmp_path: Path,
     assert Helm(HELM4, tmp_path)("show", "values", reference, "--plain-http").endswith("key: a\n\n")
 
 
-@pytest.mark.parametrize(("first", "second"), [("3.0.0", "v3.0.0"), ("v3.0+1", "3.0.0+1")])
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [("3.0.0", "v3.0.0"), ("v3.0+1", "3.0.0+1"), ("v3.0.0", "3.0.0+b2"), ("3.0.0+b2", "3.0.0")],
+)
 def test_another_spelling_of_a_published_version_is_refused(
     host: str, storage: Path, tmp_path: Path, first: str, second: str
 ) -> None:

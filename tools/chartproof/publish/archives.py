@@ -14,7 +14,7 @@ from typing import Any
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
-from chartproof.semver import normalize
+from chartproof.semver import is_same_version
 
 _SIGNATURE = re.compile(rb"\n-----BEGIN PGP SIGNATURE-----\n(?:.+\n)*\n(?P<base64>[^=-]+)")
 _ISSUER = re.compile(rb"\x05[\x02\x82].{4}.*?\x09[\x10\x90](?P<key_id>.{8})", re.DOTALL)
@@ -76,10 +76,10 @@ class Archive:
     def check_spelling(self, where: Path | str, published: Iterable[str]) -> None:
         """Raise ChartproofError if one of the `published` versions is this one, spelled otherwise.
 
-        Helm takes v3.0.0, 3.0 and 3.0.0 for the same version, and would install either archive.
+        Helm takes v3.0.0, 3.0 and 3.0.0+b2 for 3.0.0, and would install either archive.
         """
         for version in published:
-            if version != self.version and normalize(version) == normalize(self.version):
+            if version != self.version and is_same_version(version, self.version):
                 raise ChartproofError(
                     f"{where}: {self} is already published as {version}, which Helm takes for the"
                     " same version. Bump the chart's version"
@@ -137,13 +137,15 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
     Raises InputError for invalid, misnamed or conflicting archives, and ChartproofError if a
     provenance file doesn't match.
     """
-    archives: dict[tuple[str, str], Archive] = {}
+    archives: dict[str, Archive] = {}
     for path in paths:
         # A glob such as `dist/*` also matches .prov files. Read their archives instead.
         archive = _read(path.with_suffix("") if path.suffix == ".prov" else path)
-        other = archives.setdefault((archive.name, normalize(archive.version)), archive)
-        if other.digest != archive.digest:
-            raise InputError(f"{path}: {archive} was already given as {other.path}")
+        for other in archives.values():
+            is_same = other.name == archive.name and is_same_version(other.version, archive.version)
+            if is_same and other.content != archive.content:
+                raise InputError(f"{path}: {archive} was already given as {other.path}")
+        archives.setdefault(archive.file, archive)
     return tuple(archives.values())
 
 

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -12,7 +13,7 @@ from chartproof.chart.helm.download import ARCHIVE_MIB, download
 from chartproof.errors import ChartproofError, InputError
 from chartproof.helm_settings import registry_config
 from chartproof.publish.archives import Archive, Outcome, sha256
-from chartproof.semver import Version
+from chartproof.semver import Version, is_same_version
 
 _ADDRESS = re.compile(r"oci://(?P<host>[^/@\s]+)/[a-z0-9][a-z0-9._/-]*")
 _NO_SUCH_LAYER = re.compile("manifest does not contain|could not load config with mediatype")
@@ -87,13 +88,18 @@ class _Registry:
         return helm_sdk.resolve(tagged, registry_config(), plain_http=self.plain_http)
 
     def _similar_versions(self, chart: str, version: str) -> Iterator[str]:
-        """Yield the versions of the charts whose tag is a spelling of `version`.
+        """Yield the versions of the charts whose tag Helm may take for `version`.
 
         Helm's list of tags leaves out `v3.0.0` and `3.0`, so ask for each. Such a tag may also name
         an image, or follow the latest release.
         """
         parsed = Version.read(version)
-        for spelling in parsed.spellings if parsed else ():
+        tags = [*parsed.spellings, *parsed.replace(build=None).spellings] if parsed else []
+        with suppress(helm_sdk.SdkError):  # A registry has no list for a new chart.
+            listed = helm_sdk.tags(chart, registry_config(), plain_http=self.plain_http)
+            tags += [tag for tag in listed if is_same_version(tag, version)]
+
+        for spelling in dict.fromkeys(tags):
             digest = self._resolve(chart, spelling)
             if digest and (published := self._pull_if_present(f"{chart}@{digest}")):
                 yield str(helm_sdk.metadata(published)["version"])
