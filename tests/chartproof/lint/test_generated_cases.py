@@ -554,3 +554,22 @@ spec:
 
 def test_missing_object_rules_name_existing_rules() -> None:
     assert RULES.keys() >= MISSING_OBJECT_RULES
+
+
+@pytest.mark.parametrize(
+    ("parent", "key", "is_reported"),
+    [
+        ("ruleGroupLabels", "kubernetesResources", False),
+        ("annotations", "resources", False),
+        ("sidecar", "initResources", True),
+    ],
+)
+def test_key_below_labels_gets_no_sample_for_a_field_of_kubernetes(
+    tmp_path: Path, parent: str, key: str, is_reported: bool
+) -> None:
+    labels = f"{{{{ toYaml .Values.{parent}.{key} | nindent 4 }}}}"
+    template = f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: {labels}"
+
+    findings = lint_generated(tmp_path, f"{parent}: {{{key}: {{}}}}", template)
+
+    assert bool(findings) is is_reported

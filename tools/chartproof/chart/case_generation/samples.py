@@ -17,6 +17,7 @@ MARKER = re.compile(r"sample[-_]([0-9a-f]{5})", re.IGNORECASE)
 
 _MAX_DEPTH = 5
 _ACCOUNT = re.compile(r"[sS]erviceAccount\.name$")
+_LABELS = re.compile("(labels|annotations)$", re.IGNORECASE)
 _MAP_FUNCTIONS = re.compile(r"to(Yaml|Json|PrettyJson|RawJson|Toml)|merge\w*|hasKey|keys|omit|pick")
 _LIST_FUNCTIONS = {"join", "first", "last", "concat", "append", "has", "uniq", "compact"}
 _NUMBER_FUNCTIONS = {"int", "int64", "float64", "add", "sub", "mul", "div", "gt", "ge", "lt", "le"}
@@ -157,6 +158,11 @@ def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[
 
 def _by_name(table: _Table, path: Path, marker: str) -> Any:
     name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|-", "_", path[-1]).lower()
+    # In `ruleLabels.kubernetesResources`, the key only says what the labels are for.
+    is_label = len(path) > 1 and _LABELS.search(path[-2]) and not _LABELS.search(name)
+    if is_label and table is _KUBERNETES_FIELDS:
+        return None
+
     for ending, make in table.items():
         if re.search(rf"(?:^|_)(?:{ending})$", name):
             return make(marker)
