@@ -18,6 +18,28 @@ spec:
       %s
 """
 VALID = "image: a:1"
+CRD = """\
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: shops.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Shop, plural: shops}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema:
+          type: object
+          properties:
+            spec:
+              type: object
+              properties:
+                size: {type: integer}
+                free: {type: object, x-kubernetes-preserve-unknown-fields: true}
+"""
 
 
 def compare(folder: Path, old: str, new: str, values: str = "") -> Verdict:
@@ -54,3 +76,23 @@ def test_object_that_is_invalid_without_a_new_default_fails_reuse_values(tmp_pat
     verdict = compare(tmp_path, POD % ("a", VALID), new, "image: a:1")
     assert "reuse-values-fails" in rules(verdict)
     assert not verdict.is_refused
+
+
+@pytest.mark.parametrize("field", ["terminationGracePeriodSeconds: 30", "resources: {limit: {}}"])
+def test_unknown_field_fails_only_the_upgrade_that_adds_it(field: str, tmp_path: Path) -> None:
+    unknown = POD % ("a", f"{VALID}\n      {field}")
+
+    assert "object-invalid" in rules(compare(tmp_path, POD % ("a", VALID), unknown))
+    assert not compare(tmp_path, unknown, unknown.replace("a:1", "a:2")).is_refused
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_refused"),
+    [("spec: {size: 1}", False), ("spec: {sise: 1}", True), ("spec: {free: {a: 1}}", False)],
+)
+def test_field_that_the_charts_crd_lacks_fails_the_upgrade(
+    fields: str, is_refused: bool, tmp_path: Path
+) -> None:
+    resource = CRD + "---\napiVersion: example.com/v1\nkind: Shop\nmetadata: {name: a}\n"
+
+    assert compare(tmp_path, resource + "spec: {}", resource + fields).is_refused is is_refused

@@ -1,12 +1,14 @@
 """Reports the objects that an upgrade makes invalid, by the same checks as lint."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.diff.change import Change, Level
 from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.errors import ProblemKind
+from chartproof.kubernetes.crds import definition_of, is_custom, validate_resource
 from chartproof.kubernetes.hooks import events
 from chartproof.kubernetes.served import schema_violations, schemas_of
 from chartproof.kubernetes.validation import networking, objects, pods, resources, workloads
@@ -34,17 +36,28 @@ def new_violations(before: Release, after: Release) -> Iterator[tuple[str, str, 
             continue
 
         same_kind = before.of_kind(manifest.kind)
-        for field, problem in _violations(manifest, after):
-            if not any(field in dict(_violations(other, before)) for other in same_kind):
+        # A CRD is slow to parse, and a new version changes the labels of every custom resource.
+        is_edited = all(it.body.get("spec") != manifest.body.get("spec") for it in same_kind)
+        violations = partial(_violations, with_crd=is_edited)
+        for field, problem in violations(manifest, after):
+            if not any(field in dict(violations(other, before)) for other in same_kind):
                 yield f"{manifest.kind}/{manifest.name}", field, problem
 
 
-def _violations(manifest: Manifest, release: Release) -> Iterator[tuple[str, str]]:
-    version = schemas_of(release)[0].version
-    for violation in schema_violations(manifest, version):
-        # Only a wrong type is certain to fail. The API server may drop an unknown field.
+def _violations(
+    manifest: Manifest, release: Release, *, with_crd: bool
+) -> Iterator[tuple[str, str]]:
+    schemas, _ = schemas_of(release)
+    found = schema_violations(manifest, schemas.version)
+    if with_crd and is_custom(manifest, schemas) and (crd := definition_of(release, manifest)):
+        found = [*validate_resource(crd, manifest)]
+
+    # The API server may fill in a missing field. It drops an unknown one only for Helm 3.
+    for violation in found:
         if violation.kind is ProblemKind.WRONG_TYPE:
             yield manifest.field_name(violation.path), f"the value {violation.problem}"
+        elif violation.kind is ProblemKind.UNKNOWN_FIELD:
+            yield manifest.field_name(violation.path), f"{violation.problem}, with Helm 4"
     for checks in _TABLES:
-        for violation in validate(manifest, version, checks):
+        for violation in validate(manifest, schemas.version, checks):
             yield manifest.field_name(violation.path), violation.problem
