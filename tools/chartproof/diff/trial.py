@@ -13,6 +13,8 @@ from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath, dig
 
+MAX_TRIAL_CASES = 6
+"""How many cases to try a value in. Each costs up to four renders."""
 _MARKER = "chartproof-trial"
 
 
@@ -54,10 +56,7 @@ def needs_map(release: Release, path: FieldPath) -> bool:
 
     Try the empty value of each other type, since `if` and `with` let those pass most easily.
     """
-    defaults, values = aliased_defaults(release.chart), release.values
-    for depth in range(len(path)):  # Turn on the features that the value belongs to.
-        if dig(defaults, *path[:depth], "enabled") is False:
-            values = with_value(values, (*path[:depth], "enabled"), value=True)
+    defaults, values = aliased_defaults(release.chart), switched_on(release, path)
 
     def crashes(values: Mapping[str, Any]) -> bool:
         try:
@@ -71,6 +70,15 @@ def needs_map(release: Release, path: FieldPath) -> bool:
     for step in reversed(path):
         samples = [[it] if step == "[]" else {step: it} for it in samples]
     return not path or (all(crashes(merge(values, it)) for it in samples) and not crashes(values))
+
+
+def switched_on(release: Release, path: FieldPath) -> Mapping[str, Any]:
+    """Return a release's values, with the features that a value belongs to turned on."""
+    defaults, values = aliased_defaults(release.chart), release.values
+    for switch in ((*path[:depth], "enabled") for depth in range(len(path))):
+        if switch != path and dig(defaults, *switch) is False:
+            values = with_value(values, switch, value=True)
+    return values
 
 
 def _bodies(release: Release) -> list[Mapping[str, Any]]:
