@@ -5,14 +5,14 @@ from typing import Any
 import pytest
 
 from chartproof.comparison import MISSING, FieldChange
-from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, redacted
+from chartproof.kubernetes.redaction import HIDDEN, HIDDEN_CHANGED, Secrets, redacted
 from chartproof.paths import Item
 
 Path = tuple[str, ...]
 
 
 def sides(kind: str, path: Path, old: Any, new: Any) -> tuple[Any, Any]:
-    change = redacted(kind, FieldChange(path, old, new))
+    change = redacted(kind, FieldChange(path, old, new), Secrets())
     return change.old, change.new
 
 

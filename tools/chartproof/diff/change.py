@@ -7,7 +7,7 @@ from enum import IntEnum
 from typing import Any
 
 from chartproof.comparison import FieldChange
-from chartproof.diff.redaction import redacted
+from chartproof.kubernetes.redaction import Secrets, redacted
 from chartproof.semver import Version
 
 VALUES, CHART_YAML = "values", "Chart.yaml"
@@ -95,6 +95,13 @@ class Change:
         notes = (*(field.name for field in self.fields), *self.notes)
         return replace(self, level=Level.NONE, fields=(), notes=notes, is_routine=True)
 
+    def without(self, secrets: Secrets) -> Change:
+        """Hide the known `secrets`, and whatever looks like one in the changed fields."""
+        kind = self.subject.partition("/")[0]
+        fields = tuple(redacted(kind, field, secrets) for field in self.fields)
+        notes = tuple(map(secrets.hide, self.notes))
+        return replace(self, message=secrets.hide(self.message), fields=fields, notes=notes)
+
 
 def is_digest(value: Any) -> bool:
     """Return whether a value is a checksum in hexadecimal."""
@@ -102,20 +109,15 @@ def is_digest(value: Any) -> bool:
 
 
 def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
-    """Redact changes, merge equal ones from different cases, and sort them by severity.
+    """Merge equal changes from different cases, and sort them by severity.
 
     Changes that belong to no case, such as those to Chart.yaml, have the case name "".
     """
     merged: dict[tuple[str, ...], Change] = {}
     for case, changes in by_case:
         for change in changes:
-            kind = change.subject.partition("/")[0]
-
-            redacted_change = replace(
-                change, fields=tuple(redacted(kind, field) for field in change.fields)
-            )
-            key = merge_key(redacted_change)
-            first = merged.setdefault(key, redacted_change)
+            key = merge_key(change)
+            first = merged.setdefault(key, change)
             if case and case not in first.cases:
                 merged[key] = replace(first, cases=(*first.cases, case))
 

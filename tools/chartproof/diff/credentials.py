@@ -11,9 +11,9 @@ from chartproof.chart.rendering.release import Release
 from chartproof.comparison import MISSING, FieldChange, field_changes
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource
-from chartproof.diff.redaction import is_secret_name, redacted
 from chartproof.diff.upgrade import Upgrade, applied_objects, render_parsed
 from chartproof.errors import ChartproofError
+from chartproof.kubernetes.redaction import hide_credentials, is_secret_name
 from chartproof.paths import FieldPath, fields
 
 RULE = "secret-replaced"
@@ -160,7 +160,8 @@ def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
 
 def _changes_secret_line(kind: str, change: FieldChange) -> bool:
     """Return whether a line with a secret changes or disappears, unless it has a `$VARIABLE`."""
-    hidden = set(change.old.splitlines()) - set(redacted(kind, change).old.splitlines())
+    shown = "" if kind == "Secret" else hide_credentials(change.path, change.old)
+    hidden = set(change.old.splitlines()) - set(shown.splitlines())
     gone = hidden - set(str(change.new).splitlines())
     return any(not _VARIABLE.search(line) for line in gone)
 

@@ -1,13 +1,15 @@
 """Runs every check on an upgrade and returns the verdict."""
 
+import json
 import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cached_property, partial
 from typing import NamedTuple
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Mask
+from chartproof.chart.source.environment_files import find_environment_files
 from chartproof.comparison import FieldChange
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.blocking import Block, find_block
@@ -40,18 +42,21 @@ from chartproof.diff.failures import (
     may_miss_secret,
     render_failure,
 )
+from chartproof.diff.ignored_values import find_ignored_values
 from chartproof.diff.invalid import find_invalid_objects
 from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
 from chartproof.diff.metadata import metadata_changes, support_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
 from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
 from chartproof.diff.schema import schema_changes
-from chartproof.diff.secrets import added_strings, collect_secrets, without_known, without_secrets
+from chartproof.diff.trial import MAX_TRIAL_CASES
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import removed_values_in_use, value_changes
 from chartproof.diff.values_alone import find_lost_storage, try_upgrade, values_alone
 from chartproof.diff.version_bump import split_by_version
 from chartproof.errors import ChartproofError, InputError
+from chartproof.kubernetes.redaction import Secrets, collect_secrets
+from chartproof.paths import leaves
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
 
@@ -80,8 +85,6 @@ RELEASE_CHECKS: Sequence[Check] = (
 BLOCKED, NOT_COMPARED = "blocked", "not compared"
 _REPORTED_ONCE = ("value-removed", "value-renamed", "value-retyped", "default-removed")
 _SEE_THE_LOG = "The error is in the log (stderr)"
-_MAX_TRIAL_CASES = 6
-"""How many cases to test a removed value in. Each costs up to four renders."""
 
 
 class _Outcome(NamedTuple):
@@ -140,9 +143,17 @@ class Verdict:
     @property
     def chart_level(self) -> Level:
         """The level that the chart's version must announce, which is NONE if no file differs."""
-        if self.old.files == self.new.files:
+        if self._has_same_files:
             return Level.NONE
         return max([Level.PATCH, *(change.level for change in self.chart_changes)])
+
+    @cached_property
+    def _has_same_files(self) -> bool:
+        """Whether no file differs, apart from the environments that an old archive leaves out."""
+        old, new = self.old, self.new
+        left_out = find_environment_files(new.source) if new.source and not old.source else {}
+        names = (it for it in new.files if it in old.files or new.locate(it) not in left_out)
+        return old.files == {name: new.files[name] for name in names}
 
     @property
     def is_blocked(self) -> bool:
@@ -286,20 +297,17 @@ class _Comparison:
             self.masks,
             [case.values for pair in self.environments for case in (pair.old, pair.new)],
         )
-        hide = partial(without_secrets, secrets=secrets)
-        # Merging redacts single lines, after which a secret text would no longer be found.
-        if self.masks or any("\n" in text for text in secrets.whole):
-            by_case = [(name, [*map(hide, own)]) for name, own in by_case]
+        by_case = [(name, [it.without(secrets) for it in own]) for name, own in by_case]
 
         return Verdict(
             self.old,
             self.new,
-            changes=[*map(hide, merge_cases(by_case))],
+            changes=merge_cases(by_case),
             cases=[name for name, _ in self.by_case],
             skipped=self.skipped,
             edited=self.edited,
             not_compared=self.not_compared,
-            withheld=[without_known(error, secrets) for error in self.withheld],
+            withheld=[*map(secrets.hide, self.withheld)],
             secret_advice_cases=self.secret_advice_cases,
             renamed={new.name: old.name for old, new, _ in self.pairs if old.name != new.name},
         )
@@ -309,7 +317,10 @@ def _rate_values_folder(comparison: _Comparison) -> Verdict:
     """Rate an upgrade for one team, to whom no other values matter than its own."""
     old, new = comparison.old, comparison.new
     cases = [pair.new for pair in comparison.pairs if is_readable(pair.new)]
-    defaults = value_changes(old, new, comparison.upgrades[:_MAX_TRIAL_CASES])
+    defaults = [
+        *value_changes(old, new, comparison.upgrades[:MAX_TRIAL_CASES]),
+        *find_ignored_values(old, new, comparison.upgrades),
+    ]
     chart_changes = [*support_changes(old, new), *removed_values_in_use(defaults, cases)]
 
     if comparison.selection.is_whole:
@@ -341,11 +352,13 @@ def _rate_chart(comparison: _Comparison) -> Verdict:
 
     comparison.compare_extra_cases(_without_edits(comparison.environments))
     if not comparison.selection.is_whole:
+        chart_changes += find_ignored_values(old, new, comparison.upgrades)
         return comparison.verdict(chart_changes)
 
     tried = [pair.old for pair in comparison.pairs if is_readable(pair.old)]
     extra_cases, found = find_extra_cases(old, new, tried)
     comparison.compare_extra_cases(found)
+    chart_changes += find_ignored_values(old, new, comparison.upgrades)
 
     verdict = comparison.verdict(chart_changes)
     unreached, without_effect = _unexplained_lines(extra_cases, comparison.by_case)
@@ -438,7 +451,7 @@ def _compare_extra_case(
 
 
 def _compare_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:
-    default_changes = list(value_changes(old, new, upgrades[:_MAX_TRIAL_CASES]))
+    default_changes = list(value_changes(old, new, upgrades[:MAX_TRIAL_CASES]))
     # A removed or retyped key also narrows the schema. Report it only once.
     reported = {change.field for change in default_changes if change.rule in _REPORTED_ONCE}
     schema = schema_changes(old, new, upgrades)
@@ -496,12 +509,21 @@ def _report_refusal(failure: Change, masks: Sequence[Mask], pair: CasePair) -> _
     A failed render has no objects in which to find the masked values, and its error can quote one.
     """
     if not masks:
-        added = added_strings(pair.old.values, pair.new.values)
-        return _Outcome(changes=[without_secrets(failure, added)])
+        return _Outcome(changes=[failure.without(_added_strings(pair))])
 
     message = f"the chart refuses the upgrade, and may quote a masked value. {_SEE_THE_LOG}"
     refusal = replace(failure, message=message, notes=())
     return _Outcome(changes=[refusal], withheld=[_log_entry(pair, failure)])
+
+
+def _added_strings(pair: CasePair) -> Secrets:
+    """Collect the strings that an edit adds to values, as they are and as an error may quote them.
+
+    If the chart refuses the edit, no render shows which of these strings were meant for a Secret.
+    """
+    added = {value for _, value in leaves(pair.new.values) if isinstance(value, str)}
+    added -= {value for _, value in leaves(pair.old.values) if isinstance(value, str)}
+    return Secrets.of(added | {json.dumps(text, ensure_ascii=False)[1:-1] for text in added})
 
 
 def _log_entry(pair: CasePair, failure: Change) -> str:
@@ -519,7 +541,7 @@ def _compare_case(
         upgrade = simulate_upgrade(installed, new, pair.new, as_install=as_install)
     except ChartproofError as error:
         failure = render_failure(error, installed, new, pair.new.values, as_install=as_install)
-        failure = without_secrets(failure, collect_secrets([installed], masks))
+        failure = failure.without(collect_secrets([installed], masks))
         if pair.is_environment and (failure.is_routine or as_install):
             return _Outcome(changes=[failure])  # `_compare_installs` gives the advice itself.
         needs_advice = may_miss_secret(error, installed, new, pair.new.values)

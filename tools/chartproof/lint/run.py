@@ -16,6 +16,7 @@ from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render
 from chartproof.kubernetes.crds import unchecked_kinds
+from chartproof.kubernetes.redaction import hide_passwords
 from chartproof.lint.explanations import (
     CASE_FAILS_AS_EXPECTED,
     EXPLAINED,
@@ -202,7 +203,7 @@ def _check_case(outcome: _Outcome, options: LintOptions) -> list[Finding]:
         return [Finding(problem, rule=CASE_FAILS_AS_EXPECTED.id, template=str(case.home or ""))]
 
     if isinstance(result, Finding):
-        return [result]
+        return [replace(result, message=hide_passwords(result.message, case))]
 
     rules = _rules(options, slow=_SLOW_CASE_CHECKS)
     findings = [finding for rule in rules for finding in rule.findings(result)]

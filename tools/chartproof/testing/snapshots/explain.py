@@ -13,8 +13,10 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.names import without_checksum
+from chartproof.kubernetes.redaction import collect_secrets
 from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.testing.snapshots.files import CRDS, Texts
+from chartproof.testing.snapshots.hidden_lines import find_hidden, with_hidden
 from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.report import SnapshotChange
 from chartproof.text_diff import NEW, OLD, Line, cut_long_lines, edits
@@ -43,6 +45,10 @@ def explain(
     release = render_pinned(chart, case.values, case.options, FIXED)
     manifests = by_file_name(release.manifests, case.masks)
     renames = dict(_renames(approved, rendered))
+    written_masks = [mask for mask in case.masks if mask.node]
+    secrets = collect_secrets(
+        [release], written_masks, [case.values] if case.is_environment else ()
+    )
 
     for file, new in rendered.items():
         old = approved.get(file, b"").decode(errors="replace")
@@ -54,17 +60,19 @@ def explain(
             continue
 
         objects = manifests.get(file.removesuffix(".yaml"), ())
-        # Hide the diff of an environment's Secret: the approved snapshot may have been written
-        # without masks, and hold a real password.
-        is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         is_traceable = len(objects) == 1 and objects[0].text.count("\n") <= _MAX_TRACED_LINES
         found = [
             (path, diff, _identify(path, diff, renames)) for path, diff in edits(old, new.text)
         ]
         places = Counter(edit for _, _, edit in found)
+
+        kind = objects[0].kind if objects else ""
+        shown = {line.text for _, diff, _ in found for line in diff}
+        hidden = find_hidden(kind, old, shown, secrets) | find_hidden(
+            kind, new.text, shown, secrets
+        )
         for number, (path, diff, edit) in enumerate(found):
-            shown = map(str, cut_long_lines(diff))
-            lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*shown]
+            lines = [*map(str, cut_long_lines([*with_hidden(diff, hidden)]))]
             adds_lines = any(line.mark == NEW for line in diff)
             is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
