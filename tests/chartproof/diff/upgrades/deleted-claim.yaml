@@ -29,6 +29,8 @@ level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
   major  PersistentVolumeClaim/data: is deleted: its data is deleted too, unless the volume's reclaim policy is Retain
+  major  values size: is now ignored, although values.yaml still has it
+         size: "1Gi" -> nothing
   minor  PersistentVolumeClaim/kept: leaves the release but stays in the cluster: resource-policy keep
-  verdict: major (1 major, 1 minor)
+  verdict: major (2 major, 1 minor)
   version 2.0.0 is high enough: the changes need 2.0.0 or newer
