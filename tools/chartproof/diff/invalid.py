@@ -8,7 +8,7 @@ from chartproof.chart.rendering.release import Release
 from chartproof.diff.change import Change, Level
 from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.errors import ProblemKind
-from chartproof.kubernetes.crds import definition_of, is_custom, validate_resource
+from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
 from chartproof.kubernetes.hooks import events
 from chartproof.kubernetes.served import schema_violations, schemas_of
 from chartproof.kubernetes.validation import networking, objects, pods, resources, workloads
@@ -31,17 +31,23 @@ def new_violations(before: Release, after: Release) -> Iterator[tuple[str, str, 
     renaming an invalid object isn't reported.
     """
     unchanged = set(before.manifests)
+    # A CRD is slow to parse, and a new version changes the labels of every custom resource.
+    specs = set(map(_spec, custom_resources(before)))
+    edited = {it for it in custom_resources(after) if _spec(it) not in specs}
+
     for manifest in after.manifests:
         if manifest in unchanged or not events(manifest) & UPGRADE_EVENTS:
             continue
 
         same_kind = before.of_kind(manifest.kind)
-        # A CRD is slow to parse, and a new version changes the labels of every custom resource.
-        is_edited = all(it.body.get("spec") != manifest.body.get("spec") for it in same_kind)
-        violations = partial(_violations, with_crd=is_edited)
+        violations = partial(_violations, with_crd=manifest in edited)
         for field, problem in violations(manifest, after):
             if not any(field in dict(violations(other, before)) for other in same_kind):
                 yield f"{manifest.kind}/{manifest.name}", field, problem
+
+
+def _spec(resource: Manifest) -> str:
+    return f"{resource.kind} {resource.body.get('spec')}"
 
 
 def _violations(
@@ -49,7 +55,7 @@ def _violations(
 ) -> Iterator[tuple[str, str]]:
     schemas, _ = schemas_of(release)
     found = schema_violations(manifest, schemas.version)
-    if with_crd and is_custom(manifest, schemas) and (crd := definition_of(release, manifest)):
+    if with_crd and (crd := definition_of(release, manifest)):
         found = [*validate_resource(crd, manifest)]
 
     # The API server may fill in a missing field. It drops an unknown one only for Helm 3.

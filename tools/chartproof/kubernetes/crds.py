@@ -19,13 +19,12 @@ Definition = dict[str, Any]
 
 
 def custom_resources(release: Release) -> list[Manifest]:
-    """Return the objects whose API group isn't built in."""
+    """Return the objects whose API group isn't built in. Custom groups always contain a dot."""
     schemas, _ = schemas_of(release)
-    return [manifest for manifest in release.manifests if is_custom(manifest, schemas)]
+    return [manifest for manifest in release.manifests if _is_custom(manifest, schemas)]
 
 
-def is_custom(manifest: Manifest, schemas: Schemas) -> bool:
-    """Return whether an object's API group isn't built in. Custom groups always contain a dot."""
+def _is_custom(manifest: Manifest, schemas: Schemas) -> bool:
     group = group_of(manifest.api_version)
     return bool(manifest.kind) and "." in group and group not in schemas.groups
 
