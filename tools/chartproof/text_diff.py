@@ -3,6 +3,7 @@
 from bisect import bisect
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import pairwise, takewhile
 lazy from difflib import Match
 
@@ -99,6 +100,7 @@ def _common_prefix[T](sequences: Sequence[Sequence[T]]) -> tuple[T, ...]:
     return tuple(items[0] for items in shared)
 
 
+@lru_cache(maxsize=2)  # A report needs the paths of both sides again, to hide their secrets.
 def paths_of_lines(text: str) -> list[FieldPath]:
     """Return the field path of each line, or empty paths for plain text such as NOTES.txt.
 

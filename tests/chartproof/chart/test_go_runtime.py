@@ -3,6 +3,7 @@
 import os
 import sys
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 import pytest
 
@@ -23,7 +24,7 @@ def restarts(
     monkeypatch.setattr(sys, "argv", list(argv))
     monkeypatch.setattr(os, "environ", dict(env))
     monkeypatch.setattr(os, "execve", lambda _path, words, given: calls.append((words, given)))
-    go_runtime.restart("lint")
+    go_runtime.restart("lint", "diff")
     return calls
 
 
@@ -61,3 +62,13 @@ def test_process_does_not_restart_in_other_situations(
     env: Mapping[str, str],
 ) -> None:
     assert restarts(monkeypatch, started_as, argv, env) == []
+
+
+@pytest.mark.parametrize(("size", "is_tuned"), [(200_000, True), (2_000_000, False)])
+def test_diff_of_very_large_values_keeps_gos_own_settings(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, size: int, is_tuned: bool
+) -> None:
+    (tmp_path / "values.yaml").write_text("#" * size)
+    words = ["/bin/chartproof", "diff", "git:main", str(tmp_path)]
+
+    assert bool(restarts(monkeypatch, words, words, {})) is is_tuned

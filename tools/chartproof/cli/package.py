@@ -40,4 +40,6 @@ def package(arguments: Namespace) -> None:
         allow_dirty=arguments.allow_dirty,
         key=signing_key,
     )
+    for file in archive.left_out:
+        echo(f"left out {file}, because an environment is not part of a chart", err=True)
     echo(f"{archive.path}\nsha256:{archive.digest}")

@@ -66,6 +66,11 @@ class Environments:
         """Return the files that match, but are encrypted."""
         return find_encrypted([*self._names_by_file()])
 
+    def matching_files(self) -> Iterator[Path]:
+        """Yield the files that match, even if they are excluded or their names are misspelled."""
+        for pattern in self._patterns(Workspace(self.folder)):
+            yield from (*self.folder.glob(pattern), *find_similar(self.folder, pattern))
+
     def unmatched(self) -> list[Node]:
         """Return the configured patterns that match no file."""
         if "files" not in self.section:

@@ -121,6 +121,15 @@ def resolve(reference: str, registry_config: Path, *, plain_http: bool) -> str |
             raise
 
 
+def tags(chart: str, registry_config: Path, *, plain_http: bool) -> list[str]:
+    """Return the versions of oci://HOST/PATH/NAME that are strictly SemVer."""
+    with (
+        _quiet_sdk() as helm,
+        helm.RegistryClient(plain_http=plain_http, credentials_file=registry_config) as client,
+    ):
+        return [*client.tags(chart)]
+
+
 def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool) -> None:
     """Push an archive and its provenance file to oci://HOST/PATH.
 

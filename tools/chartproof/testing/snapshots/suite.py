@@ -29,6 +29,7 @@ from chartproof.testing.snapshots.texts import Reread, render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
+lazy from chartproof.kubernetes.redaction import hide_passwords
 lazy from chartproof.testing.snapshots.explain import explain
 lazy from chartproof.testing.snapshots.line_endings import other_checkouts
 lazy from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
@@ -118,7 +119,7 @@ class Suite:
             message = str(error).replace(f"{self._start}{os.sep}", "")
 
         if not self._needs_values(name):
-            return Result(name, message)
+            return Result(name, hide_passwords(message, self.cases.get(name)))
         if files.holds_any(self.snapshots / name):
             advice = f"delete {self._relative(self.snapshots / name)} and update"
             return Result(name, f"{message}\nIf the chart now needs values, {advice}")
