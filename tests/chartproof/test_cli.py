@@ -280,6 +280,12 @@ def test_misspelled_option_is_named_without_its_value(run: Run, words: list[str]
     assert run("render", NOTES, *words) == (2, "", expected)
 
 
+def test_option_before_the_command_is_named_without_its_value(run: Run) -> None:
+    code, _, err = run("--password=Zq8madeUp", "diff")
+
+    assert (code, "--password" in err, "Zq8madeUp" in err) == (2, True, False)
+
+
 def test_options_may_stand_between_the_arguments(run: Run) -> None:
     assert run("diff", NOTES, "--output", "json", NOTES).code == 0
 

@@ -18,6 +18,8 @@ PLACES = {
     "flag": POD % "args: [--password=PW, HOST]",
     "argument": POD % "args: [--password, PW, HOST]",
     "url": CONFIG_MAP % "{url: 'amqp://me:PW@mq', host: HOST}",
+    "Go's DSN": CONFIG_MAP % "{dsn: 'me:PW@tcp(db:3306)/shop', host: HOST}",
+    "curl": POD % "args: ['curl -u me:PW http://a', HOST]",
     "file": CONFIG_MAP % r'conf: "port = 1\npassword = PW\nhost = HOST\n"',
     "block": CONFIG_MAP % r'conf: "token: |\n  PW\n  PW\nhost: HOST\n"',
     "json": CONFIG_MAP % """{conf: '{"password": "PW"}', host: HOST}""",
@@ -78,6 +80,18 @@ def test_removed_password_is_hidden(chartproof: Run) -> None:
     assert "Fish" not in failure(chartproof, "pw: ''")
 
 
+def test_old_password_is_hidden_in_its_copy_too(chartproof: Run) -> None:
+    approve(chartproof, SECRET + CONFIG_MAP % "{DB_LOGIN: PW, DB_PASSWORD: PW}")
+
+    assert "Fish" not in failure(chartproof, "pw: Fish2222")
+
+
+def test_name_of_a_variable_and_of_its_secret_are_shown(chartproof: Run) -> None:
+    approve(chartproof, POD % "env: [{name: DB_PASS, valueFrom: {secretKeyRef: {name: HOST}}}]")
+
+    assert "hidden" not in failure(chartproof, "host: host2")
+
+
 def test_old_value_of_a_newly_masked_field_is_hidden(chartproof: Run) -> None:
     approve(chartproof, CONFIG_MAP % "pin: PW")
     write(CHART, {"chartproof.yaml": "masks: [{object: ConfigMap/a, paths: [/data/pin]}]"})
@@ -91,7 +105,7 @@ def test_snapshot_keeps_the_password(chartproof: Run) -> None:
     assert any("DB_PASSWORD: Fish1111" in file.read_text() for file in Path().rglob("prod/*.yaml"))
 
 
-@pytest.mark.parametrize("command", ["test", "lint"])
+@pytest.mark.parametrize("command", ["test", "lint", "coverage"])
 def test_password_of_an_environment_is_hidden_in_an_error(chartproof: Run, command: str) -> None:
     approve(chartproof, '{{ with .Values.password }}{{ fail (print "weak: " .) }}{{ end }}')
     write(CHART, {"values-prod.yaml": "password: Fish2222"})

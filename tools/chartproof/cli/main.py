@@ -58,7 +58,8 @@ def _run_without_command(words: Sequence[str]) -> None:
     add_commands(parser, COMMANDS)
     autocomplete(parser)  # This exits if the shell is asking for completions.
 
-    arguments = parser.parse_args(words)
+    # An error would quote the value of a misplaced option, which may be a password.
+    arguments = parser.parse_args([word.partition("=")[0] for word in words])
     if arguments.version:
         echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
     elif arguments.install_completion:

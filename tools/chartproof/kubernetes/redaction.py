@@ -7,6 +7,7 @@ This only changes a report's text and never a result, so hiding too much is harm
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
 from chartproof.chart.config.cases import Case, Mask
@@ -41,6 +42,8 @@ _INLINE = re.compile(
         (?<!checksum/){SECRET_NAME}["']?[ \t]{{0,9}}[:=][ \t]{{0,9}}
       | <[\w.-]{{0,40}}{SECRET_NAME}>                      # XML
       | --[\w-]{{0,40}}{SECRET_NAME}[ ](?!-)               # a flag and its argument
+      | \b\w{{1,40}}:(?=[^\s@]{{1,200}}@tcp\()              # Go's address of MySQL
+      | (?<!\S)(?:-u|--user)[ ][a-z][\w.@-]{{0,40}}:        # curl
       | \b(?:requirepass|masterauth)[ ]                     # Redis
       | \b(?-i:Bearer|Basic)[ ](?=\S{{8}})                  # an Authorization header
     )
@@ -65,7 +68,9 @@ class Secrets(NamedTuple):
     def of(cls, in_text: Iterable[str], whole: Iterable[str] = ()) -> Secrets:
         """Leave out the texts that would hide ordinary ones."""
         long_enough = (secret for secret in in_text if len(secret) >= _MIN_LENGTH_IN_TEXT)
-        longest_first = sorted(long_enough, key=lambda secret: (-len(secret), secret))
+        # Hiding the password `password` would erase the name that gives other passwords away.
+        distinct = filterfalse(_SECRET_KEY.fullmatch, long_enough)
+        longest_first = sorted(distinct, key=lambda secret: (-len(secret), secret))
         return cls(frozenset(whole) - {"", "true", "false", "True"}, longest_first)
 
     def hide(self, text: str) -> str:
@@ -126,7 +131,8 @@ def redacted(kind: str, change: FieldChange, secrets: Secrets) -> FieldChange:
     """Hide the secrets in a change to an object or to values, but show that they differ."""
     old, new = (hide(kind, change.path, side, secrets) for side in (change.old, change.new))
     if isinstance(old, str) and old == new:
-        new = HIDDEN_CHANGED if new == HIDDEN else f"{new} {HIDDEN_CHANGED}"
+        separator = "\n" if "\n" in old else " "
+        new = HIDDEN_CHANGED if new == HIDDEN else f"{new}{separator}{HIDDEN_CHANGED}"
     return FieldChange(change.path, old, new)
 
 
@@ -149,8 +155,11 @@ def hide(kind: str, path: FieldPath, body: Any, secrets: Secrets) -> Any:
         return HIDDEN
     if not (isinstance(body, str) and body):
         return body
-    if any(_SECRET_KEY.search(it) and not is_secret_name(it) for it in map(str, path)):
-        return HIDDEN  # A name such as `passwords` covers all texts below it.
+
+    # A name such as `passwords` covers all texts below it, except those that only name something.
+    is_covered = any(_SECRET_KEY.search(it) and not is_secret_name(it) for it in map(str, path))
+    if is_covered and path[-1] != "name" and "valueFrom" not in path:
+        return HIDDEN
     return _INLINE.sub(rf"\g<label>{HIDDEN}", hide_credentials(path, secrets.hide(body)))
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from chartproof.chart.case_generation.search import render_error
@@ -9,6 +10,8 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.reach import Reach, branches_of
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render_files
+from chartproof.errors import InputError
+from chartproof.kubernetes.redaction import hide_passwords
 from chartproof.testing.coverage.coverage import Coverage
 from chartproof.threads import parallel_map
 
@@ -35,7 +38,7 @@ def measure(
         advice = "Put the values that the chart needs into ci/default-values.yaml"
         raise ValuesError(f"case {cases[0].name}: {error}\n{advice}")
 
-    parallel_map(reach.record_marks, written)
+    parallel_map(partial(_record_marks, reach), written)
     parallel_map(reach.record_failures, written)
 
     coverages: dict[Path, Coverage] = {}
@@ -44,6 +47,13 @@ def measure(
         # A library is loaded once for each subchart that uses it.
         coverages[folder] = coverage.merged(coverages.get(folder, coverage))
     return coverages
+
+
+def _record_marks(reach: Reach, case: Case) -> None:
+    try:
+        reach.record_marks(case)
+    except InputError as error:
+        raise InputError(hide_passwords(str(error), case)) from None
 
 
 def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:

@@ -45,12 +45,11 @@ def with_hidden(diff: Sequence[Line], hidden: Mapping[str, str]) -> Iterator[Lin
     """Replace the `hidden` lines of one edit, but show that their secrets differ."""
     removed = {hidden.get(line.text, line.text) for line in diff if line.mark == OLD}
     # Only the new render says which texts are secret, so their old values may be unknown.
-    marks = {line.mark for line in diff if line.text in hidden}
-    is_replaced = bool(removed) and NEW in marks and OLD not in marks
+    is_replaced = bool(removed) and any(it.mark == NEW and it.text in hidden for it in diff)
 
     for line in diff:
         text = hidden.get(line.text, line.text)
-        if line.mark == OLD and is_replaced:
+        if line.mark == OLD and is_replaced and line.text not in hidden:
             text = _split(text)[0] + HIDDEN
         elif line.mark == NEW and (is_replaced or text in removed):
             text = text.replace(HIDDEN, HIDDEN_CHANGED)
