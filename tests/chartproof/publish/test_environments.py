@@ -1,5 +1,6 @@
 """`chartproof package` leaves out the files of environments, and nothing that the chart needs."""
 
+import shutil
 import tarfile
 from pathlib import Path
 
@@ -122,6 +123,8 @@ def test_settings_that_may_hide_an_environment_are_refused(
         CONFIG_MAP % '(.Files.Glob "*").AsConfig',
         '{{ if .Values.off }}{{ $.Files.Get "values-prod.yaml" }}{{ end }}',
         '{{ with .Values.off }}{{ $.Files.Get (printf "values-%s.yaml" .) }}{{ end }}',
+        '{{ with .Values.off }}{{ $.Files.Get (print "values-" . ".yaml") }}{{ end }}',
+        '{{ $file := printf "values-%s.yaml" (.Values.off | default "x") }}{{ .Files.Get $file }}',
     ],
 )
 def test_chart_that_reads_an_environment_is_refused(chartproof: Run, template: str) -> None:
@@ -140,6 +143,7 @@ def test_chart_that_reads_other_files_is_packaged(chartproof: Run) -> None:
         "values-prod.yaml": PROD,
         "files/values-prod.yaml": "a: 1",
         "templates/b.yaml": CONFIG_MAP % reads,
+        "templates/c.yaml": CONFIG_MAP % '.Files.Get (print "files/" (printf "%s.yaml" "a"))',
         "templates/NOTES.txt": "Pass -f values-prod.yaml",
     }
     write(CHART, files)
@@ -157,3 +161,12 @@ def test_diff_with_the_archive_needs_no_new_version_for_what_was_left_out(
     write(CHART, {added: PROD})
 
     assert chartproof("diff", ARCHIVE, CHART, "--strict").code == code
+
+
+@pytest.mark.parametrize(("edited", "code"), [("values-prod.yaml", 0), ("notes.txt", 1)])
+def test_edit_of_an_environment_needs_no_new_version(chartproof: Run, edited: str, code: int):
+    write(CHART, {edited: "a: 1"})
+    shutil.copytree(CHART, "old")
+    write(CHART, {edited: "a: 2"})
+
+    assert chartproof("diff", "old", CHART, "--strict").code == code

@@ -149,11 +149,8 @@ class Verdict:
 
     @cached_property
     def _has_same_files(self) -> bool:
-        """Whether no file differs, apart from the environments that an old archive leaves out."""
-        old, new = self.old, self.new
-        left_out = find_environment_files(new.source) if new.source and not old.source else {}
-        names = (it for it in new.files if it in old.files or new.locate(it) not in left_out)
-        return old.files == {name: new.files[name] for name in names}
+        """Whether no file differs, apart from the environments, which an archive leaves out."""
+        return _packaged_files(self.old) == _packaged_files(self.new)
 
     @property
     def is_blocked(self) -> bool:
@@ -560,3 +557,8 @@ def _routine_changes(upgrade: Upgrade) -> Iterator[Change]:
             is_secret = change.rule == "object-changes" and change.subject.startswith("Secret/")
             if not is_secret:
                 yield change.as_routine()
+
+
+def _packaged_files(chart: Chart) -> dict[str, str]:
+    left_out = find_environment_files(chart.source) if chart.source else {}
+    return {name: text for name, text in chart.files.items() if chart.locate(name) not in left_out}

@@ -56,13 +56,13 @@ def check_unread(chart: Chart, source: Source, left_out: Mapping[Path, str]) -> 
 
 
 def _file_patterns(chart: Chart) -> Iterator[str]:
-    """Yield the names that templates give to `.Files`, with a `*` for what `printf` fills in."""
+    """Yield the file names in the templates that use `.Files`, with a `*` for a computed part."""
     texts = (text for text in chart.templates.values() if ".Files" in text)
-    for action in (it for text in texts for it in actions(text) if ".Files" in it.text):
+    for action in (it for text in texts for it in actions(text)):
         for string in re.findall(STRING, action.text):
-            pattern = re.sub("%[sv]", "*", string[1:-1])
-            if any(map(str.isalpha, pattern)):
-                yield pattern
+            name = string[1:-1]
+            if any(map(str.isalpha, name)) and not name.startswith("%"):
+                yield re.sub("%[sv]|(?<=-)$", "*", name)
 
 
 def _pack(source: Source, left_out: Collection[Path]) -> bytes:
