@@ -6,6 +6,7 @@ import shlex
 import sys
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from rabbitmq_workers.cli.inspection import describe_missing, inspect_app, warn
 from rabbitmq_workers.errors import ConfigError
@@ -23,6 +24,10 @@ lazy from rabbitmq_workers.cli.values.requirements import (
     lists_packages,
 )
 
+INDEX_NOTE = (
+    "The pods will install every package from {}. If that index needs a login, set"
+    " workerDefaults.packageIndex.existingSecret. To use another index, pass --no-package-index."
+)
 OR_NO_CODE = "If a custom image already has the code, pass --no-code."
 
 CODE_FOLDER = "/src"
@@ -61,6 +66,7 @@ def values(arguments: argparse.Namespace) -> Exit:
     needs_index = files and REQUIREMENTS in files and not arguments.no_package_index
     if needs_index and (url := pyproject.find_index_url(Path.cwd())):
         document["workerDefaults"]["packageIndex"] = {"url": url}
+        print(INDEX_NOTE.format(urlsplit(url).hostname), file=sys.stderr)
 
     header = bundle.HEADER + _format_options(arguments)
     # Helm reads UTF-8, whatever the terminal's encoding is.

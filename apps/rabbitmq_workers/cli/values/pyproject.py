@@ -35,6 +35,7 @@ UV_INDEX_KEYS = ("index", "index-url", "extra-index-url", "find-links")
 INDEX_SETTINGS = (
     (PYPROJECT, "tool.poetry.source"),
     (PYPROJECT, "tool.pdm.source"),
+    (PYPROJECT, "tool.rye.sources"),
     ("pdm.toml", "pypi"),
     ("Pipfile", "source"),
     *((PYPROJECT, f"tool.uv.{table}{key}") for table in ("", "pip.") for key in UV_INDEX_KEYS),
@@ -80,13 +81,14 @@ def find_index_url(folder: Path) -> str:
         for index in _list_indexes(_read(root, key, file=file)):
             default = PYPI if str(index.get("name")).lower() == "pypi" else ""
             url = re.sub(r"://[^/]*@", "://", str(index.get("url", default))).rstrip("/")
-            urls.add(url)
+            urls.add(url.replace("://pypi.python.org/", "://pypi.org/"))
 
             is_flat = index.get("format") == "flat" or index.get("type") == "find_links"
+            is_partial = index.get("priority") in ("explicit", "supplemental")
             if is_flat or key.endswith("find-links") or not PLAIN_URL.fullmatch(url):
                 problem = "a location that the pods can't use as a package index"
-            elif index.get("explicit") or index.get("priority") == "explicit":
-                problem = "an explicit index, but the pods get all packages from one index"
+            elif is_partial or index.get("explicit") or index.get("include_packages"):
+                problem = "an explicit index for only some packages, but the pods use one for all"
             elif len(urls) > 1:
                 problem = "one of several package indexes, but the pods use only one"
             else:

@@ -42,6 +42,7 @@ def test_values_have_the_index_without_its_login(folder: Path, files: dict[str, 
 
     assert yaml.safe_load(done.stdout)["workerDefaults"]["packageIndex"] == {"url": URL}
     assert "ter2" not in done.stdout + done.stderr
+    assert "install every package from packages.example.com" in done.stderr
 
 
 def test_refused_project_passes_with_the_option_that_the_error_names(folder: Path) -> None:
@@ -80,6 +81,8 @@ def test_index_is_ignored_if_the_pods_get_no_requirements(folder: Path) -> None:
         ("pdm.toml", f'[pypi.own]\nurl = "{URL}"\npassword = "hunter2"', URL),
         ("Pipfile", PIPENV.format(URL.replace("://", "://${USER}:${PASSWORD}@")), URL),
         ("Pipfile", PIPENV.format("https://pypi.org/simple"), ""),
+        ("Pipfile", PIPENV.format("https://pypi.python.org/simple"), ""),
+        ("pyproject.toml", f'[[tool.rye.sources]]\nname = "own"\nurl = "{URL}"', URL),
         ("pyproject.toml", POETRY_PYPI, ""),
         ("pdm.toml", "[pypi]\nverify_ssl = true", ""),
         ("pyproject.toml", PROJECT, ""),
@@ -99,6 +102,8 @@ def test_one_index_is_found_in_each_tools_settings(
         (UV.format(URL) + POETRY_PYPI, "several package indexes"),
         (UV.format(WITH_LOGIN) + "explicit = true", "tool.uv.index in pyproject.toml"),
         (f'[[tool.poetry.source]]\nurl = "{URL}"\npriority = "explicit"', "explicit"),
+        (f'[[tool.poetry.source]]\nurl = "{URL}"\npriority = "supplemental"', "only some"),
+        (f'[[tool.pdm.source]]\nurl = "{URL}"\ninclude_packages = ["own-*"]', "only some"),
         (UV.format(URL) + 'format = "flat"', "can't use"),
         (f'[tool.uv]\nfind-links = ["{URL}"]', "tool.uv.find-links"),
         (f'[[tool.pdm.source]]\nurl = "{URL}"\ntype = "find_links"', "can't use"),
