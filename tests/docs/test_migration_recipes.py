@@ -197,3 +197,16 @@ def test_alembic_migrates_once_for_three_pods_and_skips_no_migration_after_a_rol
 
     postgres.stop()
     assert "OperationalError" in run("migrate.py", 1)
+
+
+def test_alembic_recipe_needs_no_postgresql_apart_from_the_lock(tmp_path, monkeypatch):
+    monkeypatch.setenv("DATABASE_URL", "sqlite:///shop.db")
+    create_alembic_project(tmp_path)
+    add_migration(tmp_path, "orders", None)
+    invoices = add_migration(tmp_path, "invoices", "orders")
+    for migration in invoices.parent.glob("*.py"):
+        replace_in(migration, "pg_sleep(1)", "1")
+
+    subprocess.run([sys.executable, "migrate.py"], cwd=tmp_path, check=True)
+    invoices.unlink()
+    subprocess.run([sys.executable, "migrate.py"], cwd=tmp_path, check=True)
