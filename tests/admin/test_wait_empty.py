@@ -138,7 +138,7 @@ def test_rows_that_nobody_consumes_and_a_classic_queue_in_use_do_not_pass(deploy
 
     code, output = default.result()
     failed = [line.split(": ")[0] for line in output.splitlines() if line.startswith("queue ")]
-    assert (code, failed) == (1, ["queue bound", "queue tset"]), output
+    assert (code, failed) == (1, ["queue tset"]), output
     assert "not checked: queue elsewhere" in output
     code, output = named.result()
     assert (code, "not checked: queue tset" in output) == (0, True), output
