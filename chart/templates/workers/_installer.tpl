@@ -44,14 +44,18 @@ Usage: SCOPE
 
 {{/*
 Prints "true" if a worker's code is in workerDefaults.code.files. With an image, that depends on
-whether the files have the module of its handler or source.
+whether the files have the module of its handler or source, or any file for a command.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.runsShippedCode" -}}
-  {{- $module := or .componentValues.handler .componentValues.source "" | splitList ":" | first -}}
-  {{- $pattern := printf `(?m)(^|/)%s(/__init__)?\.py$` (replace "." "/" $module) -}}
-  {{- $hasModule := keys .codeFiles | join "\n" | regexMatch $pattern -}}
-  {{- if and .codeFiles (or $hasModule .hasCommand (not .hasImage)) }}true{{ end -}}
+  {{- $values := .componentValues -}}
+  {{- $hasCode := or (not .hasImage) (and .hasCommand (omit .codeFiles "requirements.txt")) -}}
+  {{- $module := or $values.handler $values.source "" | splitList ":" | first | replace "." "/" -}}
+  {{- range print "/src:" $values.env.PYTHONPATH | splitList ":" -}}
+    {{- $path := print . "/" $module | clean | trimPrefix "/src/" -}}
+    {{- $hasCode = or $hasCode (pick $.codeFiles (print $path ".py") (print $path "/__init__.py")) -}}
+  {{- end -}}
+  {{- if and .codeFiles $hasCode }}true{{ end -}}
 {{- end -}}
 
 {{/*

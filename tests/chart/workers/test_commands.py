@@ -60,6 +60,12 @@ def test_command_gets_the_code_the_packages_the_login_and_the_variables(render, 
     assert not list(violations(pod))
 
 
+def test_command_whose_code_is_in_its_image_keeps_the_images_folder(render):
+    release = render(project(IMAGE | {"code": {"files": {"requirements.txt": "django"}}}))
+
+    assert "workingDir" not in container(job(release)["template"]["spec"], "receipts")
+
+
 def test_command_gets_no_probe_and_no_port_even_from_the_defaults(render):
     release = render(project({"livenessProbe": {"httpGet": {"path": "/livez", "port": 8080}}}))
 

@@ -124,10 +124,10 @@ def test_code_is_only_in_secrets(render: Render) -> None:
     [
         (["shop/worker.py", "rows.csv"], IMAGE, "/src"),
         (["shop/worker/__init__.py"], IMAGE, "/src"),
-        (["src/shop/worker.py"], IMAGE, "/src"),
+        (["src/shop/worker.py"], IMAGE | {"env": {"PYTHONPATH": "/lib:/src/src"}}, "/src"),
         (["requirements.txt"], {}, "/src"),
         (["requirements.txt"], IMAGE, None),
-        (["workshop/worker.py", "worker.py", "shop/worker.pyi"], IMAGE, None),
+        (["billing/shop/worker.py", "worker.py", "shop/worker.pyi"], IMAGE, None),
         ([], IMAGE, None),
     ],
 )
