@@ -255,6 +255,7 @@ def test_guide_runs_a_batch_by_hand_with_a_parameter_and_on_a_schedule_and_never
     assert len(batches.runs(client, "producer")) == 1
     assert booked().total() == 100
 
+    assert "Usage:" in user.run(with_parameter.replace(" orders", ""), code=2)
     user.run(with_parameter)
     assert booked() == Counter(range(910, 1010)) + Counter(range(1000, 1010))
 
