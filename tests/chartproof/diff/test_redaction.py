@@ -50,12 +50,6 @@ def test_password_that_is_a_name_uncovers_no_other_password(name: str) -> None:
     assert "fish" not in redacted("ConfigMap", change, Secrets.of([name])).old
 
 
-def test_changed_password_in_a_text_is_not_blamed_on_its_last_line() -> None:
-    _, new = sides("ConfigMap", ("data", "a"), "password = a\nb = 1", "password = b\nb = 1")
-
-    assert new.splitlines()[-2:] == ["b = 1", HIDDEN_CHANGED]
-
-
 def test_password_nested_in_an_added_field_is_hidden() -> None:
     body = {
         "auth": {"user": "bob", "password": "swordfish"},

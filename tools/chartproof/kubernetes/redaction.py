@@ -131,8 +131,7 @@ def redacted(kind: str, change: FieldChange, secrets: Secrets) -> FieldChange:
     """Hide the secrets in a change to an object or to values, but show that they differ."""
     old, new = (hide(kind, change.path, side, secrets) for side in (change.old, change.new))
     if isinstance(old, str) and old == new:
-        separator = "\n" if "\n" in old else " "
-        new = HIDDEN_CHANGED if new == HIDDEN else f"{new}{separator}{HIDDEN_CHANGED}"
+        new = HIDDEN_CHANGED if new == HIDDEN else f"{new} {HIDDEN_CHANGED}"
     return FieldChange(change.path, old, new)
 
 
