@@ -81,8 +81,8 @@ def test_published_chart_pulls_the_published_image_by_digest(published: Path) ->
 def test_published_chart_mounts_a_users_code_into_the_published_image(published: Path) -> None:
     files = {"shop/models.py": "PRICE = 450\n", "requirements.txt": "sqlalchemy\n"}
     release = render(Chart.load(published), {"workerDefaults": {"code": {"files": files}}})
-    config_maps = [it for it in release.of_kind("ConfigMap") if not it.is_hook]
-    (code,) = [it for it in config_maps if "PRICE = 450" in it.text]
+    secrets = [it for it in release.of_kind("Secret") if not it.is_hook]
+    (code,) = [it for it in secrets if "PRICE = 450" in it.text]
     (consumer,) = [it for it in release.of_kind("Deployment") if it.name.endswith("-consumer")]
     pod = consumer.body["spec"]["template"]["spec"]
     assert code.name in str(pod["volumes"])

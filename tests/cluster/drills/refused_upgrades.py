@@ -242,7 +242,7 @@ def change_an_argument_and_roll_back(shop: Shop) -> None:
 
     # As the runbook says, Helm 3 needs a second rollback if the refused upgrade had other code.
     if shop.user.helm == HELM3:
-        assert "no ConfigMap with the name" in shop.user.run("helm rollback own 1 --wait", code=1)
+        assert "no Secret with the name" in shop.user.run("helm rollback own 1 --wait", code=1)
     shop.user.run("helm rollback own 1 --wait")
     shop.wait_for_backlog("hello", shop.sent)
 
