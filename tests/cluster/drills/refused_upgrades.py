@@ -223,7 +223,8 @@ def forget_the_values_and_roll_back(shop: Shop) -> None:
     shop.wait_for_backlog("hello", shop.sent)
 
     on_purpose = " ".join(re.findall(r"on purpose, add `(.+?)`", refusal))
-    shop.user.run(f"true | {shop.upgrade} {on_purpose}")
+    assert "set appBindings.shop-app to {}" in refusal
+    shop.user.run(f"true | {shop.upgrade} {on_purpose} --set-json 'appBindings.shop-app={{}}'")
     shop.user.run("helm rollback own 1 --wait")
     shop.send_orders()
     shop.wait_for_backlog("hello", shop.sent)
