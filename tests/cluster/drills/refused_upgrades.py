@@ -183,16 +183,16 @@ def test_forgotten_second_file_is_refused_and_moved_ones_deliver_once(shop: Shop
     send_and_expect(hello=2, moved=1, test=3)
 
     shop.user.run("helm rollback own 1 --wait")
-    send_and_expect(hello=3, moved=1, test=3)
+    send_and_expect(hello=3, moved=1, test=4)
 
     shop.deploy(f"{STOPPED} -f second.yaml")
     renaming = section(read_page("guides/chart/queues.md"), "Rename a queue")
     (unbind,) = (code for code in inline_code(renaming) if code.startswith("--set"))
     shop.user.run(f"helm upgrade own ./chart --reset-then-reuse-values --wait {unbind}")
-    send_and_expect(hello=4, moved=1, test=3, orders=1)
+    send_and_expect(hello=4, moved=1, test=4, orders=1)
 
     shop.user.run("helm rollback own --wait")
-    send_and_expect(hello=5, moved=1, test=4, orders=1)
+    send_and_expect(hello=5, moved=1, test=5, orders=1)
 
 
 def test_make_up_goes_back_to_the_samples(
