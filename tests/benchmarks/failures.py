@@ -17,7 +17,7 @@ from threading import Thread
 from typing import NamedTuple
 
 from tests.benchmarks.bad_deploy.worker import COMMANDS, running_worker
-from tests.rabbitmq_workers.handlers import outage
+from tests.rabbitmq_workers.user_code import outage
 from tests.support.broker import Broker
 from tests.support.processes import descendants
 

@@ -20,7 +20,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.rabbitmq_workers.handlers import hanging
+from tests.rabbitmq_workers.user_code import hanging
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]

@@ -18,7 +18,7 @@ from typing import TextIO
 import _workers_launcher
 import rabbitmq_workers.cli.main  # noqa: F401 - loaded once, for all that are forked
 
-HANDLERS = Path(__file__).parents[1] / "rabbitmq_workers/handlers"
+HANDLERS = Path(__file__).parents[1] / "rabbitmq_workers/user_code"
 WORKERS = Path(sys.executable).with_name("workers")
 TIMEOUT_SECONDS = 60.0
 

@@ -25,8 +25,8 @@ from pika import BasicProperties
 from rabbitmq_workers import Publisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers.handlers.scripted import RETRY_AFTER
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
+from tests.rabbitmq_workers.user_code.scripted import RETRY_AFTER
 from tests.support.broker import Broker
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness

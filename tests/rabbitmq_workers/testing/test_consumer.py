@@ -16,8 +16,8 @@ from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import Consumed, MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
-from tests.rabbitmq_workers.handlers import faithful
 from tests.rabbitmq_workers.testing.one_handler import deliver
+from tests.rabbitmq_workers.user_code import faithful
 from tests.support.harness import DELIVERY_LIMIT, WorkerHarness
 from tests.support.worker_process import WorkerProcess
 

@@ -13,7 +13,7 @@ import pytest
 from rabbitmq_workers import BadMessageError, ConfigError, Publishing, UnroutableError
 from rabbitmq_workers.testing import MemoryBroker
 from rabbitmq_workers.testing.producer import Source
-from tests.rabbitmq_workers.handlers import async_sources, sources
+from tests.rabbitmq_workers.user_code import async_sources, sources
 
 
 def test_messages_and_batches_of_a_source_reach_the_handler_in_order() -> None:
