@@ -7,8 +7,8 @@ import yaml
 
 from chartproof import render
 from chartproof.chart.helm.archive import pack_files
-from chartproof.diff.declared_immutable import ANNOTATION, find_declared_changes
-from chartproof.diff.upgrade import compare_installs
+from chartproof.diff.cases.upgrade import compare_installs
+from chartproof.diff.checks.declared_immutable import ANNOTATION, find_declared_changes
 from tests.admin.test_fixed_settings import CLASSIC, NO_DELAY, SINGLE, Guard, expiring, jobs
 from tests.support.command_line import runner
 from tests.support.files import write

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.chartproof.diff.test_secrets import CONFIG_MAP, report
+from tests.chartproof.diff.report.test_secrets import CONFIG_MAP, report
 from tests.support.command_line import Run
 from tests.support.files import write
 from tests.support.inline import CHART_YAML

@@ -13,7 +13,7 @@ import yaml
 from rich.console import Console
 
 from chartproof.diff import Verdict, compare_charts
-from chartproof.diff.reports import print_verdict
+from chartproof.diff.report.text import print_verdict
 from tests.support.inline import write_chart
 
 UPGRADES = Path(__file__).parent / "upgrades"

@@ -6,7 +6,7 @@ import pytest
 
 from chartproof.diff import compare_charts
 from chartproof.diff.change import Level, bump_between, needed_version
-from chartproof.diff.restarts import image_bump
+from chartproof.diff.checks.restarts import image_bump
 from chartproof.semver import Version
 from tests.chartproof.diff.planted import CHART_YAML, text_of
 from tests.support.inline import write_chart

@@ -19,11 +19,11 @@ from chartproof.chart.source.loader import read_metadata
 from chartproof.chart.source.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, require_rereadable, select
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
-from chartproof.diff.markdown import COMMENT_LIMIT, format_markdown
 from chartproof.diff.reference import GIT, check_out, load_checked_out
-from chartproof.diff.reports import format_json, print_verdict
+from chartproof.diff.report.markdown import COMMENT_LIMIT, format_markdown
+from chartproof.diff.report.text import format_json, print_verdict
+from chartproof.diff.report.wording import one_line
 from chartproof.diff.verdict import BLOCKED, NOT_COMPARED
-from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
 from chartproof.git import find_superproject, path_in
 from chartproof.terminal import echo, pluralize

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from chartproof.chart.chart import Chart
 from chartproof.chart.source.loader import read_metadata
 from chartproof.diff.change import Change, Level, is_bumped_to, needed_version
-from chartproof.diff.loss import deletes_storage
+from chartproof.diff.checks.loss import deletes_storage
 from chartproof.semver import Version
 
 

@@ -11,9 +11,10 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Mask
 from chartproof.chart.source.environment_files import find_environment_files
 from chartproof.comparison import FieldChange
-from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.blocking import Block, find_block
-from chartproof.diff.cases import (
+from chartproof.diff.cases.changed_lines import Lines
+from chartproof.diff.cases.extra_cases import ExtraCase, ExtraCases, find_extra_cases
+from chartproof.diff.cases.selection import (
     CasePair,
     CaseSelection,
     Skipped,
@@ -21,6 +22,8 @@ from chartproof.diff.cases import (
     select_cases,
     with_old_label,
 )
+from chartproof.diff.cases.trial import MAX_TRIAL_CASES
+from chartproof.diff.cases.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.change import (
     Change,
     Level,
@@ -29,12 +32,11 @@ from chartproof.diff.change import (
     merge_key,
     needed_version,
 )
-from chartproof.diff.changed_lines import Lines
-from chartproof.diff.crds import find_crd_changes
-from chartproof.diff.credentials import find_replaced_secrets
-from chartproof.diff.declared_immutable import find_declared_changes
-from chartproof.diff.extra_cases import ExtraCase, ExtraCases, find_extra_cases
-from chartproof.diff.failures import (
+from chartproof.diff.checks.addresses import find_broken_addresses
+from chartproof.diff.checks.crds import find_crd_changes
+from chartproof.diff.checks.credentials import find_replaced_secrets
+from chartproof.diff.checks.declared_immutable import find_declared_changes
+from chartproof.diff.checks.failures import (
     OBJECTS_ADVICE,
     REUSE_VALUES,
     find_reuse_values_failure,
@@ -42,17 +44,23 @@ from chartproof.diff.failures import (
     may_miss_secret,
     render_failure,
 )
-from chartproof.diff.ignored_values import find_ignored_values
-from chartproof.diff.invalid import find_invalid_objects
-from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
-from chartproof.diff.metadata import metadata_changes, support_changes
-from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
-from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
-from chartproof.diff.schema import schema_changes
-from chartproof.diff.trial import MAX_TRIAL_CASES
-from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
-from chartproof.diff.values import removed_values_in_use, value_changes
-from chartproof.diff.values_alone import find_lost_storage, try_upgrade, values_alone
+from chartproof.diff.checks.ignored_values import find_ignored_values
+from chartproof.diff.checks.invalid import find_invalid_objects
+from chartproof.diff.checks.loss import (
+    find_abandoned_claims,
+    find_removed_objects,
+    find_scale_downs,
+)
+from chartproof.diff.checks.metadata import metadata_changes, support_changes
+from chartproof.diff.checks.objects import (
+    find_changed_hooks,
+    find_changed_objects,
+    find_immutable_changes,
+)
+from chartproof.diff.checks.restarts import IMAGE_CHANGES, find_restarts, is_refreshed
+from chartproof.diff.checks.schema import schema_changes
+from chartproof.diff.checks.values import removed_values_in_use, value_changes
+from chartproof.diff.checks.values_alone import find_lost_storage, try_upgrade, values_alone
 from chartproof.diff.version_bump import split_by_version
 from chartproof.errors import ChartproofError, InputError
 from chartproof.kubernetes.redaction import Secrets, collect_secrets

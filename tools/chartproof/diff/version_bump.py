@@ -12,9 +12,9 @@ from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm.archive import pack_files
 from chartproof.comparison import FieldChange
+from chartproof.diff.cases.upgrade import Upgrade, compare_installs, render_parsed
 from chartproof.diff.change import Change
-from chartproof.diff.restarts import ROLLOUTS
-from chartproof.diff.upgrade import Upgrade, compare_installs, render_parsed
+from chartproof.diff.checks.restarts import ROLLOUTS
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath
 

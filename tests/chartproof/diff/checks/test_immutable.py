@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.diff.objects import immutable_fields
+from chartproof.diff.checks.objects import immutable_fields
 from chartproof.diff.pairing import Pair, Resource
 from tests.support.charts import chart
 

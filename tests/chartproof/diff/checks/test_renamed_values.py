@@ -7,7 +7,7 @@ import pytest
 
 from chartproof.chart.values import paths
 from chartproof.diff import compare_charts
-from chartproof.diff.values import guess_new_name
+from chartproof.diff.checks.values import guess_new_name
 from tests.support.inline import CHART_YAML, write_chart
 
 

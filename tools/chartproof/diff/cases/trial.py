@@ -9,7 +9,7 @@ from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError
 from chartproof.chart.values import merge, with_value
 from chartproof.diff.aliases import aliased_defaults
-from chartproof.diff.upgrade import Upgrade, render_parsed
+from chartproof.diff.cases.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import FieldPath, dig
 

@@ -9,10 +9,10 @@ from jsonschema.validators import validator_for
 
 from chartproof.chart.chart import Chart
 from chartproof.diff.aliases import aliased_defaults
+from chartproof.diff.cases.trial import needs_map
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import VALUES, Change, Level
-from chartproof.diff.schema_comparison import REFUSED, REQUIRED, Narrowing, narrowings
-from chartproof.diff.trial import needs_map
-from chartproof.diff.upgrade import Upgrade
+from chartproof.diff.checks.schema_comparison import REFUSED, REQUIRED, Narrowing, narrowings
 from chartproof.errors import InputError
 from chartproof.paths import FieldPath, fields, format_path
 

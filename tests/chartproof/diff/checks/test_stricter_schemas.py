@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from jsonschema import Draft202012Validator
 
-from chartproof.diff.schema_comparison import narrowings
+from chartproof.diff.checks.schema_comparison import narrowings
 
 Schema = dict[str, Any]
 

@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level
-from chartproof.diff.schema_comparison import CLOSED, REFUSED, Narrowing, Schema, narrowings
-from chartproof.diff.upgrade import Upgrade
+from chartproof.diff.checks.schema_comparison import CLOSED, REFUSED, Narrowing, Schema, narrowings
 from chartproof.kubernetes.crds import CRD, parsed_objects
 from chartproof.paths import Item, dig, each, fields, format_path
 from chartproof.terminal import pluralize

@@ -5,8 +5,8 @@ from functools import partial
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
+from chartproof.diff.cases.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.diff.change import Change, Level
-from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.errors import ProblemKind
 from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
 from chartproof.kubernetes.hooks import events

@@ -11,11 +11,11 @@ from markdown_it import MarkdownIt
 
 from chartproof.comparison import FieldChange
 from chartproof.diff import Verdict
-from chartproof.diff.cases import Skipped
+from chartproof.diff.cases.selection import Skipped
 from chartproof.diff.change import Change, Level
-from chartproof.diff.markdown import format_markdown
-from chartproof.diff.reports import format_json
-from chartproof.diff.wording import format_difference
+from chartproof.diff.report.markdown import format_markdown
+from chartproof.diff.report.text import format_json
+from chartproof.diff.report.wording import format_difference
 from tests.chartproof.diff.planted import planted, text_of
 
 SECRETS = ("swordfish", "excalibur", "c3dvcmRmaXNo")

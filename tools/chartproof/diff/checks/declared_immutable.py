@@ -14,9 +14,9 @@ import yaml
 
 from chartproof import yamlio
 from chartproof.chart.config.near_misses import is_one_slip_apart
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.diff.upgrade import Upgrade
 from chartproof.errors import InputError
 from chartproof.paths import (
     FieldPath,

@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from chartproof.comparison import FieldChange
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level, bump_between, is_digest
 from chartproof.diff.pairing import Pair, Resource, is_version_label
-from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.references import Reference, references
 from chartproof.paths import Item, dig, each
 

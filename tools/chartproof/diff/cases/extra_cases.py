@@ -24,10 +24,10 @@ from chartproof.chart.config.unittest_suites import suite_cases
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.rendering.template_selection import is_selected, skipping
+from chartproof.diff.cases.changed_lines import ChangedLines, Lines
+from chartproof.diff.cases.unaffected import unaffected_templates
+from chartproof.diff.cases.upgrade import render_parsed
 from chartproof.diff.change import is_digest
-from chartproof.diff.changed_lines import ChangedLines, Lines
-from chartproof.diff.unaffected import unaffected_templates
-from chartproof.diff.upgrade import render_parsed
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import name_of
 

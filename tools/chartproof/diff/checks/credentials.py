@@ -9,9 +9,9 @@ from typing import Any
 
 from chartproof.chart.rendering.release import Release
 from chartproof.comparison import MISSING, FieldChange, field_changes
+from chartproof.diff.cases.upgrade import Upgrade, applied_objects, render_parsed
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource
-from chartproof.diff.upgrade import Upgrade, applied_objects, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.redaction import hide_credentials, is_secret_name
 from chartproof.paths import FieldPath, fields

@@ -13,10 +13,10 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.values import paths
 from chartproof.comparison import MISSING, FieldChange, changes, maps
 from chartproof.diff.aliases import aliased_defaults
+from chartproof.diff.cases.trial import Outcome, refuses, try_value
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import VALUES, Change, Level
-from chartproof.diff.restarts import image_bump
-from chartproof.diff.trial import Outcome, refuses, try_value
-from chartproof.diff.upgrade import Upgrade
+from chartproof.diff.checks.restarts import image_bump
 from chartproof.paths import FieldPath, format_path
 
 PathAndValue = tuple[FieldPath, Any]

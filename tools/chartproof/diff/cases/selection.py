@@ -8,7 +8,7 @@ from typing import NamedTuple
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.config.file import all_cases, base_case, environments_of
-from chartproof.diff.renames import find_renames, is_same_release
+from chartproof.diff.cases.renames import find_renames, is_same_release
 from chartproof.errors import InputError, nearest
 
 

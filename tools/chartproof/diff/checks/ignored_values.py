@@ -10,9 +10,9 @@ from chartproof.chart.templates.includes import is_partial
 from chartproof.chart.values import paths
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.aliases import aliased_defaults
+from chartproof.diff.cases.trial import MAX_TRIAL_CASES, Outcome, switched_on, try_value
+from chartproof.diff.cases.upgrade import Upgrade, render_parsed
 from chartproof.diff.change import VALUES, Change, Level
-from chartproof.diff.trial import MAX_TRIAL_CASES, Outcome, switched_on, try_value
-from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError
 from chartproof.paths import dig, format_path
 

@@ -10,10 +10,10 @@ from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.blocking import Block
 from chartproof.diff.change import Change, Level, differences_of, is_digest
-from chartproof.diff.failures import OBJECTS_ADVICE, REUSE_VALUES
-from chartproof.diff.restarts import ROLLOUTS
-from chartproof.diff.schema_comparison import truncate
-from chartproof.diff.values_alone import VALUES_ALONE
+from chartproof.diff.checks.failures import OBJECTS_ADVICE, REUSE_VALUES
+from chartproof.diff.checks.restarts import ROLLOUTS
+from chartproof.diff.checks.schema_comparison import truncate
+from chartproof.diff.checks.values_alone import VALUES_ALONE
 from chartproof.diff.verdict import Verdict
 from chartproof.semver import Version
 from chartproof.terminal import pluralize, sanitize

@@ -6,8 +6,7 @@ from collections.abc import Iterator, Sequence
 from urllib.parse import quote
 
 from chartproof.diff.change import Change, Level
-from chartproof.diff.verdict import Verdict
-from chartproof.diff.wording import (
+from chartproof.diff.report.wording import (
     ROUTINE,
     conclusion,
     diff_lines,
@@ -18,6 +17,7 @@ from chartproof.diff.wording import (
     format_place,
     one_line,
 )
+from chartproof.diff.verdict import Verdict
 
 COMMENT_LIMIT = 60_000
 """The longest comment, in characters. GitHub allows 65,536."""

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from chartproof.comparison import MISSING, FieldChange
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level, is_digest
+from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.diff.restarts import WORKLOAD_TEMPLATE
-from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.crds import CRD
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
 from chartproof.kubernetes.quantities import quantity

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level
+from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
-from chartproof.diff.restarts import WORKLOAD_TEMPLATE
-from chartproof.diff.upgrade import Upgrade
 from chartproof.paths import dig, each
 
 

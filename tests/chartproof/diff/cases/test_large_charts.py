@@ -4,9 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.diff import compare_charts, unaffected
-from chartproof.diff.reports import format_json
-from chartproof.diff.unaffected import unaffected_templates
+from chartproof.diff import compare_charts
+from chartproof.diff.cases import unaffected
+from chartproof.diff.cases.unaffected import unaffected_templates
+from chartproof.diff.report.text import format_json
 from tests.support.inline import write_chart
 
 VALUES = "{a: false, b: false, legacy: false, file: /edited.yaml, map: {}, text: ''}"

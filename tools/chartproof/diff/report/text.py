@@ -10,10 +10,9 @@ from rich.text import Text
 
 from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
+from chartproof.diff.cases.changed_lines import Lines
 from chartproof.diff.change import Change, Level
-from chartproof.diff.changed_lines import Lines
-from chartproof.diff.verdict import Verdict
-from chartproof.diff.wording import (
+from chartproof.diff.report.wording import (
     ROUTINE,
     conclusion,
     entries,
@@ -24,6 +23,7 @@ from chartproof.diff.wording import (
     format_place,
     one_line,
 )
+from chartproof.diff.verdict import Verdict
 from chartproof.terminal import pluralize
 
 _STYLES = {Level.MAJOR: "bold red", Level.MINOR: "yellow", Level.PATCH: "cyan", Level.NONE: ""}

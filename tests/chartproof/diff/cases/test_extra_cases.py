@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
-from chartproof.diff.reports import format_json
+from chartproof.diff.report.text import format_json
 from tests.chartproof.diff.planted import text_of
 from tests.support.inline import write_chart
 

@@ -9,15 +9,20 @@ from dataclasses import replace
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import base_case, environments_of
-from chartproof.diff.cases import CasePair, is_readable
+from chartproof.diff.cases.selection import CasePair, is_readable
+from chartproof.diff.cases.upgrade import (
+    Upgrade,
+    compare_installs,
+    simulate_install,
+    simulate_upgrade,
+)
 from chartproof.diff.change import Change
-from chartproof.diff.loss import (
+from chartproof.diff.checks.loss import (
     deletes_storage,
     find_removed_claim_templates,
     find_removed_objects,
     find_scale_downs,
 )
-from chartproof.diff.upgrade import Upgrade, compare_installs, simulate_install, simulate_upgrade
 from chartproof.errors import ChartproofError
 
 VALUES_ALONE = "values.yaml alone"

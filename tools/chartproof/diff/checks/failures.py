@@ -13,9 +13,9 @@ from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError, ValuesError
 from chartproof.chart.values import merge
 from chartproof.diff.aliases import aliased_values
+from chartproof.diff.cases.upgrade import Upgrade, render_upgrade
 from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
-from chartproof.diff.invalid import new_violations
-from chartproof.diff.upgrade import Upgrade, render_upgrade
+from chartproof.diff.checks.invalid import new_violations
 from chartproof.errors import ChartproofError
 
 REUSE_VALUES = "reuse-values-fails"

@@ -1,0 +1,1 @@
+"""Chooses the cases that both charts are compared with, and renders them."""

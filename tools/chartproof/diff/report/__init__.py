@@ -1,0 +1,1 @@
+"""Formats a verdict for a terminal, a program or a pull request."""
