@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
-from chartproof.scalars import read_plain
+from chartproof.yamlio.scalars import read_plain
 
 _KEY_ORDER = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metadata", "name"))}
 _INDENT = "  "

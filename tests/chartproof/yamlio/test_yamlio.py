@@ -6,7 +6,7 @@ import pytest
 
 from chartproof import yamlio
 from chartproof.chart.helm import helm_sdk
-from chartproof.yaml_limits import LimitError
+from chartproof.yamlio.limits import LimitError
 
 
 @pytest.mark.parametrize(

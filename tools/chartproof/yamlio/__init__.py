@@ -18,10 +18,11 @@ from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, ScalarNode, SequenceNode
 from yaml.resolver import BaseResolver
 
-from chartproof import files, yaml_limits
+from chartproof import files
 from chartproof.errors import InputError
 from chartproof.paths import FieldPath
-from chartproof.scalars import read_plain
+from chartproof.yamlio import limits
+from chartproof.yamlio.scalars import read_plain
 lazy from chartproof.secret_names import hide_secret
 
 _TAGS = {
@@ -55,7 +56,7 @@ class _Resolver(BaseResolver):
 
     def descend_resolver(self, parent: Node | None, index: Any) -> None:  # noqa: ARG002 - PyYAML's
         if parent:
-            yaml_limits.check_depth(self._depth, parent)
+            limits.check_depth(self._depth, parent)
         self._depth += 1
 
     def ascend_resolver(self) -> None:
@@ -135,7 +136,7 @@ def compose(text: str, count: int | None = None) -> list[Node]:
         nodes = [*islice(yaml.compose_all(text, Loader=_PythonLoader), count)]
 
     if {*_ANCHOR_INITIAL.findall(text)} & {*_ALIAS_INITIAL.findall(text)}:
-        yaml_limits.check_aliases(nodes, text)
+        limits.check_aliases(nodes, text)
     return nodes
 
 
@@ -154,10 +155,10 @@ def load_all(text: str) -> list[Any]:
 
 
 def check_limits(text: str, file: object) -> None:
-    """Raise InputError if a text exceeds a limit of `yaml_limits`. Leave its syntax to Helm."""
+    """Raise InputError if a text exceeds a limit of `limits`. Leave its syntax to Helm."""
     try:
         compose(text.replace(_LINE_WITH_BOM, "\n"))
-    except yaml_limits.LimitError as error:
+    except limits.LimitError as error:
         raise InputError(_locate_error(error, text).format(file, text)) from error
     except yaml.YAMLError:
         return
