@@ -1,11 +1,11 @@
-"""How often a failed message is retried and when, and how a failed batch runs again."""
+"""Whether a failed message is retried and when, and how a failed batch runs again."""
 
 import logging
 from collections import deque
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from rabbitmq_workers.consume import expiry
-from rabbitmq_workers.consume.delivery import Delivery, Outcome
+from rabbitmq_workers.consume.delivery import Delivery, Failure, Outcome
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.options import HandlerOptions, parse_backoff
 from rabbitmq_workers.telemetry import logs
@@ -70,6 +70,37 @@ def _format_duration(seconds: float) -> str:
     if seconds < 7200:
         return f"{seconds / 60:.0f} min"
     return f"{seconds / 3600:.0f} h"
+
+
+class NextAttempt(NamedTuple):
+    """The fate of a message that runs again after this many seconds."""
+
+    delay: float
+
+
+class DeadLetter(NamedTuple):
+    """The fate of a message that has failed for good, with the cause to write on it."""
+
+    cause: Failure
+
+
+def decide_fate(outcome: Outcome, policy: RetryPolicy) -> Literal["ack"] | NextAttempt | DeadLetter:
+    """Return what becomes of a message after an attempt, in a worker and in a MemoryBroker."""
+    delivery, result, _, failure, _ = outcome
+    if failure is None or result is Result.SKIPPED:
+        return "ack"
+    if is_final(outcome, policy):
+        return DeadLetter(failure)
+
+    delay = policy.delay(delivery.attempt, failure.retry_after)
+    if expiry.forbids_retry(delivery, delay):
+        return DeadLetter(expiry.explain(failure))
+    return NextAttempt(delay)
+
+
+def is_final(outcome: Outcome, policy: RetryPolicy) -> bool:
+    """Return True if a failed message was rejected, or has no retry left."""
+    return outcome.result is Result.REJECTED or policy.is_last(outcome.delivery.attempt)
 
 
 def divide(outcomes: list[Outcome]) -> tuple[list[Outcome], list[Outcome]]:
@@ -153,8 +184,3 @@ class Split:
         delivery = delivery._replace(message=message)
         expiry.mark(delivery, self._queue)
         return delivery
-
-
-def is_final(outcome: Outcome, policy: RetryPolicy) -> bool:
-    """Return True if this failure would make a dead letter."""
-    return outcome.result is Result.REJECTED or policy.is_last(outcome.delivery.attempt)
