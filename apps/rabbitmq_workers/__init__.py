@@ -24,7 +24,7 @@ from rabbitmq_workers.errors import (
 )
 from rabbitmq_workers.message import Body, Message, Payload, Publishing
 from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
-from rabbitmq_workers.payloads import message_type
+from rabbitmq_workers.payloads.payloads import message_type
 from rabbitmq_workers.publishing import (
     Publisher,
     publish,

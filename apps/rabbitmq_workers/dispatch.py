@@ -16,10 +16,10 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import combinations, pairwise, product
 
-from rabbitmq_workers import payloads
 from rabbitmq_workers.errors import ConfigError, UnknownTypeError
 from rabbitmq_workers.handlers import HandlerSpec, is_async
 from rabbitmq_workers.message import Message, decode_short_string
+from rabbitmq_workers.payloads import payloads
 
 ANY_TYPE = "*"
 NO_HANDLER = ""

@@ -16,13 +16,13 @@ from typing import Any, TypeVar, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
-from rabbitmq_workers import payloads, type_hints
 from rabbitmq_workers.errors import ConfigError, Reject, Retry, ungroup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
-from rabbitmq_workers.payloads import Decoder
+from rabbitmq_workers.payloads import payloads, type_hints
+from rabbitmq_workers.payloads.payloads import Decoder
+from rabbitmq_workers.payloads.type_hints import type_name
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.type_hints import type_name
 
 type Manager = AbstractContextManager[object] | AbstractAsyncContextManager[object]
 type _ManagerOrGenerator = Manager | Iterator[object] | AsyncIterator[object]

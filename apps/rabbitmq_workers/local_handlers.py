@@ -5,14 +5,14 @@ from functools import lru_cache
 from typing import Any
 from weakref import WeakValueDictionary
 
-from rabbitmq_workers import payloads
 from rabbitmq_workers.amqp.encoding import Draft
 from rabbitmq_workers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.differences import EVENT, find_difference
 from rabbitmq_workers.dispatch import Handler, HandlerTable
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.type_hints import Shape, split_generic
+from rabbitmq_workers.payloads import payloads
+from rabbitmq_workers.payloads.differences import EVENT, find_difference
+from rabbitmq_workers.payloads.type_hints import Shape, split_generic
 
 _consumers: WeakValueDictionary[int, ConsumerSpec] = WeakValueDictionary()
 

@@ -13,7 +13,7 @@ from pydantic import BaseModel, Field
 from rabbitmq_workers import App, BadMessageError, Publishing, publish, publish_many
 from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.test_differences import NUMBER, Card, Cents, Tidy, deliver
+from tests.rabbitmq_workers.payloads.test_differences import NUMBER, Card, Cents, Tidy, deliver
 
 
 class Line(BaseModel):

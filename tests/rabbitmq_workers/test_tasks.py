@@ -527,7 +527,7 @@ def test_send_without_a_broker_gives_up_after_its_timeout(monkeypatch: pytest.Mo
 
 def test_opening_a_memory_broker_again_builds_no_validator(monkeypatch: pytest.MonkeyPatch) -> None:
     check_app(app)
-    monkeypatch.delattr("rabbitmq_workers.payloads.TypeAdapter")
+    monkeypatch.delattr("rabbitmq_workers.payloads.payloads.TypeAdapter")
 
     with MemoryBroker(app) as broker:
         welcome.send(7)

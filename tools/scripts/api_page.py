@@ -10,7 +10,7 @@ import griffe2md
 from jinja2 import ChoiceLoader, Environment, FileSystemLoader, PackageLoader
 
 from rabbitmq_workers import options
-from rabbitmq_workers.type_hints import type_name
+from rabbitmq_workers.payloads.type_hints import type_name
 from scripts.api_links import link_names
 
 ROOT = Path(__file__).parents[2]

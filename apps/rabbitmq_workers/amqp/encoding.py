@@ -11,7 +11,6 @@ from pika import BasicProperties, spec
 from pika.exceptions import AMQPError, UnsupportedAMQPFieldException
 from pydantic import BaseModel
 
-from rabbitmq_workers.amqp.json_body import check_no_form, encode_json
 from rabbitmq_workers.delays import encode_due_time, seconds_left
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, HOLDS, drop_outdated, read_list
@@ -22,7 +21,8 @@ from rabbitmq_workers.message import (
     Publishing,
     decode_short_string,
 )
-from rabbitmq_workers.payloads import name_held, type_of
+from rabbitmq_workers.payloads.json_body import check_no_form, encode_json
+from rabbitmq_workers.payloads.payloads import name_held, type_of
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for a list of messages."""

@@ -10,7 +10,6 @@ from functools import partial
 from threading import Lock
 from typing import Any, Self, Unpack, overload
 
-from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App
 from rabbitmq_workers.app_loading import check_app, wrap_functions
 from rabbitmq_workers.capture import Capture, Routed, as_message
@@ -20,6 +19,7 @@ from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, Retry, acts_as
 from rabbitmq_workers.lazy_imports import import_own_modules
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
+from rabbitmq_workers.payloads import payloads
 from rabbitmq_workers.periodic import create_manual_run
 from rabbitmq_workers.publishing import Publisher, check_destination
 from rabbitmq_workers.testing.caller import (

@@ -27,7 +27,7 @@ from pydantic import (
 from rabbitmq_workers import BadMessageError, Publisher, Publishing, publish, publish_many
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.test_payloads import Placed
+from tests.rabbitmq_workers.payloads.test_payloads import Placed
 from tests.support.harness import WorkerHarness
 
 SECRET = "s3cret"

@@ -20,7 +20,7 @@ from rabbitmq_workers.errors import (
 )
 from rabbitmq_workers.headers import HOLDS, read_list
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, decode_short_string
-from rabbitmq_workers.type_hints import (
+from rabbitmq_workers.payloads.type_hints import (
     Member,
     Shape,
     expand,

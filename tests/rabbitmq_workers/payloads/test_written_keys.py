@@ -19,9 +19,9 @@ from pydantic.dataclasses import dataclass
 
 from rabbitmq_workers import App, Message, publish
 from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError
-from rabbitmq_workers.payloads import JsonDecoder
+from rabbitmq_workers.payloads.payloads import JsonDecoder
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.test_differences import Box, Cat, Cleanup, Crate, deliver
+from tests.rabbitmq_workers.payloads.test_differences import Box, Cat, Cleanup, Crate, deliver
 
 
 class Camel(BaseModel, alias_generator=AliasGenerator(serialization_alias=to_camel)):

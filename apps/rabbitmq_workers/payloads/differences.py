@@ -21,7 +21,7 @@ from typing import Any
 from pydantic import AnyUrl, BaseModel, RootModel
 from pydantic_core import from_json, to_json
 
-from rabbitmq_workers.type_hints import KEYS, Shape, find_read_keys
+from rabbitmq_workers.payloads.type_hints import KEYS, Shape, find_read_keys
 
 ARRAYS = (list, tuple, set, frozenset, deque)
 PLAIN = (str, dict, *ARRAYS)

@@ -21,7 +21,7 @@ from pydantic import (
 
 from rabbitmq_workers import App, publish
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.test_differences import Box, Cat, Crate, Dog, deliver
+from tests.rabbitmq_workers.payloads.test_differences import Box, Cat, Crate, Dog, deliver
 
 
 class Patch(BaseModel):

@@ -7,9 +7,9 @@ from typing import Any, Literal, get_args, get_origin
 
 from pydantic import BaseModel, RootModel
 
-from rabbitmq_workers.amqp.json_body import SCALARS
-from rabbitmq_workers.differences import are_equal, has_fields, read_fields
-from rabbitmq_workers.type_hints import is_model
+from rabbitmq_workers.payloads.differences import are_equal, has_fields, read_fields
+from rabbitmq_workers.payloads.json_body import SCALARS
+from rabbitmq_workers.payloads.type_hints import is_model
 
 type Omitter = Callable[[object], dict[str, Any]]
 """Returns the options with which pydantic leaves out a value's unset fields."""

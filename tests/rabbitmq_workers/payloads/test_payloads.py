@@ -23,7 +23,7 @@ from rabbitmq_workers import (
     Publishing,
 )
 from rabbitmq_workers.errors import InvalidPayloadError
-from rabbitmq_workers.payloads import JsonDecoder, create_decoder
+from rabbitmq_workers.payloads.payloads import JsonDecoder, create_decoder
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
 
