@@ -4,15 +4,15 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, Unpack, get_args
 
-from rabbitmq_workers import local_handlers
 from rabbitmq_workers.amqp.encoding import check_text
-from rabbitmq_workers.consumer_spec import ConsumerSpec, merge_consumers
-from rabbitmq_workers.dispatch import Keys
 from rabbitmq_workers.errors import BadMessageError, ConfigError
-from rabbitmq_workers.handlers import HandlerSpec, Lifespan, MessageContext
+from rabbitmq_workers.handlers import local_handlers
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec, merge_consumers
+from rabbitmq_workers.handlers.dispatch import Keys
+from rabbitmq_workers.handlers.periodic import DEFAULT_TIME_ZONE, Schedule
+from rabbitmq_workers.handlers.signatures import HandlerSpec, Lifespan, MessageContext
 from rabbitmq_workers.options import ConsumerOptions, QueueOptions, parse_arguments
 from rabbitmq_workers.payloads import payloads
-from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.tasks import TaskDecorator, TaskSpec, attach_sender
 

@@ -22,7 +22,7 @@ from django.utils.module_loading import import_string
 from rabbitmq_workers import App, Message, Reject, publish
 from rabbitmq_workers.consume.runners.event_loop import finish_in_time
 from rabbitmq_workers.errors import acts_as
-from rabbitmq_workers.handlers import raise_if_retry_or_reject
+from rabbitmq_workers.handlers.signatures import raise_if_retry_or_reject
 from rabbitmq_workers.runtime.loader import defined_at
 
 MAX_WORKER_IDS = 100_000

@@ -1,6 +1,6 @@
 """Cron schedules, on which the library and Kubernetes must agree."""
 
-from rabbitmq_workers.periodic import MACROS
+from rabbitmq_workers.handlers.periodic import MACROS
 
 ACCEPTED = [
     *MACROS,

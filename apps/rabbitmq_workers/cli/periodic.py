@@ -15,7 +15,12 @@ from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.cli.publish import publish_one
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule, create_manual_run, create_run
+from rabbitmq_workers.handlers.periodic import (
+    DEFAULT_TIME_ZONE,
+    Schedule,
+    create_manual_run,
+    create_run,
+)
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor

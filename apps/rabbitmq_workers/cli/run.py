@@ -4,13 +4,13 @@ import argparse
 import logging
 from typing import Any
 
-from rabbitmq_workers import handlers
 from rabbitmq_workers.app import App
 from rabbitmq_workers.app_loading import load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.consume.process import ConsumerProcess
-from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import ConfigError, LifespanError
+from rabbitmq_workers.handlers import signatures
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import (
@@ -37,7 +37,7 @@ def run(arguments: argparse.Namespace) -> Exit:
     connection, settings = load_settings(ConsumerSettings)
     logs.set_up(settings.log_level, settings.log_format)
 
-    origin = handlers.VARIABLE  # Errors name the variable that the handler came from.
+    origin = signatures.VARIABLE  # Errors name the variable that the handler came from.
     if arguments.app:
         origin = ""
         settings = settings.model_copy(update={"handler": arguments.app})

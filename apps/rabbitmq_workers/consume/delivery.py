@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 from zlib import crc32
 
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.dispatch import NO_HANDLER
+from rabbitmq_workers.handlers.dispatch import NO_HANDLER
 from rabbitmq_workers.headers import CARRIED_DELIVERY_COUNT, DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
 

@@ -21,8 +21,8 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
-from rabbitmq_workers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.errors import LifespanError
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.options import is_strictly_ordered
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit

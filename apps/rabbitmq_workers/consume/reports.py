@@ -15,8 +15,8 @@ from typing import Any
 
 from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry, acts_as, ungroup
+from rabbitmq_workers.handlers.dispatch import NO_HANDLER
 from rabbitmq_workers.headers import EXPIRES_AT
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.options import QueueOptions

@@ -17,10 +17,10 @@ from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, Retry, acts_as
+from rabbitmq_workers.handlers.periodic import create_manual_run
 from rabbitmq_workers.lazy_imports import import_own_modules
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.payloads import payloads
-from rabbitmq_workers.periodic import create_manual_run
 from rabbitmq_workers.publishing import Publisher, check_destination
 from rabbitmq_workers.testing.caller import (
     HANDLER_ERRORS,

@@ -6,8 +6,8 @@ from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable, explain_refusal
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
 from rabbitmq_workers.consume.definitions import app_definitions
-from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
+from rabbitmq_workers.handlers.dispatch import key_matches
 from rabbitmq_workers.message import MAX_BODY_BYTES
 
 type OtherQueues = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]

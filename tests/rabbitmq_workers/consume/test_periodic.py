@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from rabbitmq_workers import Publisher, Publishing
-from rabbitmq_workers.periodic import create_run
+from rabbitmq_workers.handlers.periodic import create_run
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 from tests.support import program
 
@@ -109,8 +109,8 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
     shop: AppHarness,
 ) -> None:
     source = """
-    import rabbitmq_workers.consumer_spec
-    rabbitmq_workers.consumer_spec.DEFAULT_TIMEOUT = 0.5
+    import rabbitmq_workers.handlers.consumer_spec
+    rabbitmq_workers.handlers.consumer_spec.DEFAULT_TIMEOUT = 0.5
     app = App()
 
     @app.periodic("@daily", queue=FIRST, retries=0)

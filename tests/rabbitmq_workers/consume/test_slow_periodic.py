@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import Publisher, Publishing
-from rabbitmq_workers.periodic import create_run
+from rabbitmq_workers.handlers.periodic import create_run
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 from tests.support import program
 from tests.support.fault_proxy import FaultProxy

@@ -11,7 +11,7 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers import Publisher
-from rabbitmq_workers.periodic import create_run
+from rabbitmq_workers.handlers.periodic import create_run
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 from tests.support.broker import OldBroker
 from tests.support.fault_proxy import FaultProxy

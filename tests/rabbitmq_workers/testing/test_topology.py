@@ -9,7 +9,7 @@ import pytest
 from rabbitmq_workers import App, ConfigError, Message, Publisher, PublishError, Reject, publish
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.delays import find_owner
-from rabbitmq_workers.dispatch import key_matches
+from rabbitmq_workers.handlers.dispatch import key_matches
 from rabbitmq_workers.message import MAX_BODY_BYTES
 from rabbitmq_workers.testing import MemoryBroker
 from tests.support.harness import WorkerHarness

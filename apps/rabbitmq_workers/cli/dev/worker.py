@@ -21,7 +21,7 @@ from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.consume.retries import UNLIMITED
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import ConnectionSettings, DevSettings, load_settings

@@ -5,7 +5,7 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import ProcessRunner
 from rabbitmq_workers.consume.runners.threads import ThreadRunner
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.settings import ConsumerSettings
 
 

@@ -8,7 +8,7 @@ from time import monotonic
 
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.settings import ConsumerSettings
 
 CANCEL_WITHIN = 1.0

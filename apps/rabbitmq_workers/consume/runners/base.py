@@ -16,7 +16,7 @@ from rabbitmq_workers.consume.delivery import Delivery, Failures, Outcome, relea
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs

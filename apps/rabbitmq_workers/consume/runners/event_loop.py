@@ -15,7 +15,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
-from rabbitmq_workers.handlers import raise_if_retry_or_reject
+from rabbitmq_workers.handlers.signatures import raise_if_retry_or_reject
 from rabbitmq_workers.telemetry import logs
 
 UNFINISHED = (

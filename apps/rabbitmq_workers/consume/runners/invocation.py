@@ -16,13 +16,13 @@ from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finish_in_time
 from rabbitmq_workers.consume.runners.timeouts import current_watch
-from rabbitmq_workers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.errors import Reject, acts_as
-from rabbitmq_workers.handlers import ManagerFactory, is_async
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.dispatch import NO_HANDLER, Handler
+from rabbitmq_workers.handlers.periodic import is_stale
+from rabbitmq_workers.handlers.signatures import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import DEFAULT_TIMEOUT, is_strictly_ordered
-from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs, sentry

@@ -10,7 +10,7 @@ from rabbitmq_workers.app import App
 from rabbitmq_workers.consume.reports import describe
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.errors import LifespanError
-from rabbitmq_workers.handlers import ManagerFactory
+from rabbitmq_workers.handlers.signatures import ManagerFactory
 
 
 class RunningLifespan:

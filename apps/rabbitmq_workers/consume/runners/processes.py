@@ -19,7 +19,6 @@ from typing import Any
 
 from prometheus_client import REGISTRY
 
-from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
@@ -30,9 +29,10 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.side_channel import Inspector, Responder
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
-from rabbitmq_workers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
+from rabbitmq_workers.handlers import signatures
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.dispatch import NO_HANDLER
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.health import START_SECONDS
@@ -340,7 +340,7 @@ class Child:
         logs.set_up(settings.log_level, settings.log_format)
 
         try:
-            app = load_app(handlers.VARIABLE, settings.handler, [queue])
+            app = load_app(signatures.VARIABLE, settings.handler, [queue])
             self._invocations = self._prepare(settings, app.consumers[queue], by_handler)
             self._lifespan = RunningLifespan(app, self._loop)
             self._lifespan.wait_until_started()

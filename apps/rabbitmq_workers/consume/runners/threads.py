@@ -10,7 +10,7 @@ from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.timeouts import Deadline
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import ConsumerSettings
 

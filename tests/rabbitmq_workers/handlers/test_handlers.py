@@ -7,9 +7,10 @@ from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
 
 import pytest
 
-from rabbitmq_workers import Message, handlers
+from rabbitmq_workers import Message
 from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.handlers import signatures
 from rabbitmq_workers.runtime import loader
 from sample_workers import consumer
 from tests.rabbitmq_workers.places import with_source_line
@@ -142,7 +143,7 @@ def test_module_not_found_error_with_a_text_of_its_own_keeps_that_text(
             "takes_a_tuple",
             "def takes_a_tuple(messages: tuple[Message, ...]) -> None:",
             "has the annotation tuple[Message, ...], which a worker can't read from a message's"
-            f" body. Use {handlers.TYPES}.",
+            f" body. Use {signatures.TYPES}.",
         ),
     ],
 )
@@ -249,7 +250,7 @@ def takes_an_object(message: object) -> None:
     ],
 )
 def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
-    handlers.HandlerSpec(handler).check()
+    signatures.HandlerSpec(handler).check()
 
 
 class Counting:
@@ -293,7 +294,7 @@ def takes_anything(message) -> None:
     ],
 )
 def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: bool) -> None:
-    assert handlers.Signature.from_handler(handler).takes_batches is batches
+    assert signatures.Signature.from_handler(handler).takes_batches is batches
 
 
 def test_callable_object_location_is_its_class_definition() -> None:

@@ -6,9 +6,9 @@ from typing import Any
 from weakref import WeakValueDictionary
 
 from rabbitmq_workers.amqp.encoding import Draft
-from rabbitmq_workers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.dispatch import Handler, HandlerTable
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.dispatch import Handler, HandlerTable
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.payloads import payloads
 from rabbitmq_workers.payloads.differences import EVENT, find_difference

@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from rabbitmq_workers import handlers
-from rabbitmq_workers.dispatch import HandlerTable
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.handlers import HandlerSpec
+from rabbitmq_workers.handlers import signatures
+from rabbitmq_workers.handlers.dispatch import HandlerTable
+from rabbitmq_workers.handlers.signatures import HandlerSpec
 from rabbitmq_workers.options import (
     ASYNC_CONCURRENCY,
     DEFAULT_TIMEOUT,
@@ -41,7 +41,7 @@ class ConsumerSpec:
     @property
     def is_async(self) -> bool:
         """True if the handlers are async. `check_app` refuses a mix of async and plain ones."""
-        return handlers.is_async(self.handlers[0].function)
+        return signatures.is_async(self.handlers[0].function)
 
     @property
     def longest_timeout(self) -> float | None:

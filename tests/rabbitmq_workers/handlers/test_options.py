@@ -8,7 +8,7 @@ import pytest
 
 from rabbitmq_workers import App, ConfigError, Message
 from rabbitmq_workers.cli.run import resolve_consumers
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.settings import ConsumerSettings, load_settings, variable
 
 ORDERED: dict[str, Any] = {"single_active_consumer": True}

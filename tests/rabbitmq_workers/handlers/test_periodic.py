@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from chartproof.kubernetes.cron import schedule_problem
 from rabbitmq_workers import ConfigError, Message
 from rabbitmq_workers.cli.periodic import read_scheduled_time
-from rabbitmq_workers.periodic import Schedule, is_stale
+from rabbitmq_workers.handlers.periodic import Schedule, is_stale
 from scripts import vendor
 from tests.support.cron import ACCEPTED, REFUSED, USELESS
 

@@ -11,7 +11,7 @@ import pytest
 from pydantic import BaseModel, Field
 
 from rabbitmq_workers import App, BadMessageError, Publishing, publish, publish_many
-from rabbitmq_workers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.payloads.test_differences import NUMBER, Card, Cents, Tidy, deliver
 

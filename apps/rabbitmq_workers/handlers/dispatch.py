@@ -17,7 +17,7 @@ from functools import cache
 from itertools import combinations, pairwise, product
 
 from rabbitmq_workers.errors import ConfigError, UnknownTypeError
-from rabbitmq_workers.handlers import HandlerSpec, is_async
+from rabbitmq_workers.handlers.signatures import HandlerSpec, is_async
 from rabbitmq_workers.message import Message, decode_short_string
 from rabbitmq_workers.payloads import payloads
 

@@ -1,0 +1,1 @@
+"""Handlers as an app describes them: their signatures, queues and schedules."""
