@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from rabbitmq_workers.app_loading import wrap_functions
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.loading.app_loading import wrap_functions
 from rabbitmq_workers.telemetry import logs
 from tests.support import program
 from tests.support.harness import WorkerHarness

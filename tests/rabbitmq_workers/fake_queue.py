@@ -19,7 +19,6 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.app import App
-from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.capture import Capture, as_message, as_received
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
@@ -30,6 +29,7 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.headers import COUNTS, DUE_AT
+from rabbitmq_workers.loading.app_loading import check_app
 from rabbitmq_workers.message import Body, Message, Outgoing
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.settings import ConsumerSettings

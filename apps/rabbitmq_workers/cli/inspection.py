@@ -6,9 +6,9 @@ from contextlib import redirect_stdout
 from pathlib import Path
 
 from rabbitmq_workers.app import App
-from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.capture import Capture
-from rabbitmq_workers.lazy_imports import import_own_modules
+from rabbitmq_workers.loading.app_loading import check_app
+from rabbitmq_workers.loading.lazy_imports import import_own_modules
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
 

@@ -5,12 +5,12 @@ import logging
 from typing import Any
 
 from rabbitmq_workers.app import App
-from rabbitmq_workers.app_loading import load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.consume.process import ConsumerProcess
 from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.handlers import signatures
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.loading.app_loading import load_app, select_consumers
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import (

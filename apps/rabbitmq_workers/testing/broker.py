@@ -11,14 +11,14 @@ from threading import Lock
 from typing import Any, Self, Unpack, overload
 
 from rabbitmq_workers.app import App
-from rabbitmq_workers.app_loading import check_app, wrap_functions
 from rabbitmq_workers.capture import Capture, Routed, as_message
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, Retry, acts_as
 from rabbitmq_workers.handlers.periodic import create_manual_run
-from rabbitmq_workers.lazy_imports import import_own_modules
+from rabbitmq_workers.loading.app_loading import check_app, wrap_functions
+from rabbitmq_workers.loading.lazy_imports import import_own_modules
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.payloads import payloads
 from rabbitmq_workers.publishing import Publisher, check_destination

@@ -11,9 +11,9 @@ from pydantic import BaseModel, Field
 from typing_extensions import TypedDict
 
 from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
-from rabbitmq_workers.app_loading import check_app
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
 from rabbitmq_workers.handlers.periodic import create_manual_run, create_run
+from rabbitmq_workers.loading.app_loading import check_app
 from rabbitmq_workers.testing import MemoryBroker
 
 YESTERDAY = datetime.now(UTC) - timedelta(days=1)

@@ -8,9 +8,9 @@ from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
 import pytest
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.handlers import signatures
+from rabbitmq_workers.loading.app_loading import load_app
 from rabbitmq_workers.runtime import loader
 from sample_workers import consumer
 from tests.rabbitmq_workers.places import with_source_line

@@ -34,7 +34,7 @@ from rabbitmq_workers import (
     publish_many,
     publish_many_async,
 )
-from rabbitmq_workers.app_loading import check_app
+from rabbitmq_workers.loading.app_loading import check_app
 from rabbitmq_workers.testing import MemoryBroker
 
 

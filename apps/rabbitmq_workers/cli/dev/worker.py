@@ -14,7 +14,6 @@ from pika.exceptions import ChannelClosedByBroker
 from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import LinkError, open_link
-from rabbitmq_workers.app_loading import load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
 from rabbitmq_workers.cli.process import run_and_exit
@@ -22,6 +21,7 @@ from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
+from rabbitmq_workers.loading.app_loading import load_app, select_consumers
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import ConnectionSettings, DevSettings, load_settings

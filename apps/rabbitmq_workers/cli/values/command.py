@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from rabbitmq_workers.cli.inspection import describe_missing, inspect_app, warn
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.lazy_imports import find_unimported
+from rabbitmq_workers.loading.lazy_imports import find_unimported
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs

@@ -20,7 +20,6 @@ from typing import Any
 from prometheus_client import REGISTRY
 
 from rabbitmq_workers.amqp.loop import hide_from_forks
-from rabbitmq_workers.app_loading import load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
 from rabbitmq_workers.consume.reports import Cause
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -33,6 +32,7 @@ from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, 
 from rabbitmq_workers.handlers import signatures
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.handlers.dispatch import NO_HANDLER
+from rabbitmq_workers.loading.app_loading import load_app
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.health import START_SECONDS

@@ -6,7 +6,7 @@ from typing import Any
 from rabbitmq_workers.app import App
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
-from rabbitmq_workers.lazy_imports import import_own_modules
+from rabbitmq_workers.loading.lazy_imports import import_own_modules
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.payloads import payloads
 from rabbitmq_workers.runtime import loader

@@ -122,7 +122,7 @@ def test_function_that_is_named_like_its_module_stays_a_function(root):
     files = {"shop/__init__.py": shop("lazy from .welcome import welcome"), "shop/welcome.py": TASK}
     write(root, files)
     done = run_python(
-        "from rabbitmq_workers.app_loading import load_app\n"
+        "from rabbitmq_workers.loading.app_loading import load_app\n"
         "print(*load_app('', 'shop:app').consumers)\n"
         "import shop; print(callable(shop.welcome))"
     )
