@@ -7,7 +7,7 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.consume.delivery import Delivery, identity
-from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
+from rabbitmq_workers.consume.failures.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.settings import ConsumerSettings

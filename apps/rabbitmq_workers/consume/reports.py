@@ -14,7 +14,7 @@ from types import TracebackType
 from typing import Any
 
 from rabbitmq_workers.consume.delivery import Failure, Failures
-from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.failures.retries import RetryPolicy
 from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry, acts_as, ungroup
 from rabbitmq_workers.handlers.dispatch import NO_HANDLER
 from rabbitmq_workers.headers import EXPIRES_AT

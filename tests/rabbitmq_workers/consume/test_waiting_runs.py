@@ -131,7 +131,7 @@ def test_run_whose_redeliveries_reach_another_busy_worker_ends_as_a_dead_letter(
     limit = 2
     publish(shop, "export", "other")
     shop.run(APP.replace('"release"', '"never"')).wait_for("started")
-    source = f"{APP}rabbitmq_workers.consume.failure_path.MAX_LOST_CALLS = {limit}"
+    source = f"{APP}rabbitmq_workers.consume.failures.failure_path.MAX_LOST_CALLS = {limit}"
     worker = shop.run(source, url=proxy.url, reconnect_wait=0.1)
     publish(shop, "export", "daily")
 
@@ -172,7 +172,7 @@ def test_run_with_many_cuts_during_one_call_is_repeated_beside_the_other_handler
 
 def test_two_overlapping_runs_that_crash_their_pods_end_as_dead_letters(shop: AppHarness) -> None:
     shop.first.declare_delay_queues()
-    source = f"{APP}rabbitmq_workers.consume.failure_path.MAX_LOST_CALLS = 2"
+    source = f"{APP}rabbitmq_workers.consume.failures.failure_path.MAX_LOST_CALLS = 2"
     pods = {}
     for run in "ab":
         publish(shop, "export", run)

@@ -19,7 +19,7 @@ from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementE
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
-from rabbitmq_workers.consume.retries import UNLIMITED
+from rabbitmq_workers.consume.failures.retries import UNLIMITED
 from rabbitmq_workers.handlers.consumer_spec import ConsumerSpec
 from rabbitmq_workers.loading.app_loading import load_app, select_consumers
 from rabbitmq_workers.options import QueueOptions

@@ -10,10 +10,10 @@ from contextlib import (
 )
 from typing import Any, NamedTuple
 
-from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.delivery import Failures
+from rabbitmq_workers.consume.failures import expiry
+from rabbitmq_workers.consume.failures.retries import RetryPolicy
 from rabbitmq_workers.consume.reports import Reporter
-from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish, finish_in_time
 from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.errors import Reject, acts_as

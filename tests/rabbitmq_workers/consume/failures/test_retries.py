@@ -6,7 +6,7 @@ import pytest
 from pika import BasicProperties, spec
 
 from rabbitmq_workers import Message, Reject, Retry
-from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.failures.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.options import QueueOptions, resolve
 from rabbitmq_workers.testing import Consumed

@@ -12,11 +12,11 @@ from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.requests import ask
-from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, Failure, count_failed_deliveries, identity
-from rabbitmq_workers.consume.inspection import Inspection, Route
-from rabbitmq_workers.consume.retry_scheduler import (
+from rabbitmq_workers.consume.failures import expiry
+from rabbitmq_workers.consume.failures.inspection import Inspection, Route
+from rabbitmq_workers.consume.failures.retry_scheduler import (
     MAX_REMEMBERED,
     SPARE_ROOM,
     RetryScheduler,

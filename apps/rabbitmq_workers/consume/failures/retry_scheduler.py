@@ -12,9 +12,9 @@ from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Publication, Sender
-from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, count_failed_deliveries, identity
+from rabbitmq_workers.consume.failures import expiry
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.telemetry import logs

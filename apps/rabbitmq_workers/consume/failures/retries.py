@@ -4,8 +4,8 @@ import logging
 from collections import deque
 from typing import Literal, NamedTuple
 
-from rabbitmq_workers.consume import expiry
 from rabbitmq_workers.consume.delivery import Delivery, Failure, Outcome
+from rabbitmq_workers.consume.failures import expiry
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.options import HandlerOptions, parse_backoff
 from rabbitmq_workers.telemetry import logs
