@@ -1,8 +1,10 @@
 """The server for the liveness and readiness probes and the metrics."""
 
 import errno
+import logging
 import os
 import socket
+import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -138,7 +140,10 @@ class Server(ThreadingHTTPServer):
         super().shutdown_request(request)
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Ignore clients that disconnect."""
+        """Log why a request failed, such as an error in a metric, unless its client has left."""
+        error = sys.exception()
+        if error and not isinstance(error, BrokenPipeError | ConnectionResetError):
+            logs.event("request_failed", logging.WARNING, error, detail=logs.error_text(error))
 
 
 _resumed: Server | None = None

@@ -1,6 +1,7 @@
 """The liveness and readiness probes."""
 
 import socket
+import struct
 import threading
 from contextlib import closing
 from http.client import HTTPConnection
@@ -116,3 +117,24 @@ def test_default_health_port_in_use_falls_back_to_free_port() -> None:
     )
     assert first != second
     assert ask(second, "/livez") == (200, "ok\n")
+
+
+class BrokenCollector:
+    def collect(self):
+        raise ConnectionRefusedError("the database is down")
+
+
+def test_failed_scrape_is_logged_but_a_disconnect_is_not(status, caplog):
+    probes = ProcessStatus({"orders": status})
+    server = health.serve(0, probes, CollectorRegistry(), BrokenCollector())
+    with socket.create_connection(("127.0.0.1", server.port)) as client:
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        client.sendall(b"GET /li")
+
+    with pytest.raises(ConnectionError):
+        ask(server.port, "/metrics")
+    assert ask(server.port, "/livez") == (200, "ok\n")
+    server.pause()
+
+    [record] = [record for record in caplog.records if record.event == "request_failed"]
+    assert "the database is down" in record.fields["detail"]
