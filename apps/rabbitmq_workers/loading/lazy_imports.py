@@ -104,7 +104,11 @@ def _import(outermost: str, name: str) -> str | None:
 
 
 class _Project:
-    """The code that isn't installed, and the distribution of the app if that is installed."""
+    """The code that isn't installed, and the distribution of the app if that is installed.
+
+    A distribution may have several top-level modules, such as `shop` and `mail`. Only its RECORD
+    tells them from a library's.
+    """
 
     def __init__(self, app: App) -> None:
         self._app = app

@@ -250,15 +250,15 @@ def _compare_items(shape: Shape, sent: Any, received: Any, stage: int) -> None:
 
     is_set, is_fixed = isinstance(received, set | frozenset), 0 in shape.fields
     by_text = cache(lambda: {_text(each): each for each in arrived})
-    # An item keeps the characters of its JSON even if a list inside it is reordered too.
-    by_characters = cache(lambda: {str(sorted(text)): each for text, each in by_text().items()})
+    by_fingerprint = cache(lambda: {_fingerprint(text): each for text, each in by_text().items()})
     changed = cache(lambda: [by_text()[text] for text in by_text().keys() - map(_text, sent)])
 
     for index, item in enumerate(sent):
+        # Try the likeliest partner first, because trying all would take quadratic time.
         inside, partner = shape.enter(index), arrived[min(index, len(arrived) - 1)]
         if stage != INPUT and not is_fixed:
             text = _text(item)
-            partner = by_text().get(text, by_characters().get(str(sorted(text)), partner))
+            partner = by_text().get(text, by_fingerprint().get(_fingerprint(text), partner))
         try:
             _compare_at("*" if is_set else index, inside, item, partner, stage)
         except DifferenceError:
@@ -268,6 +268,11 @@ def _compare_items(shape: Shape, sent: Any, received: Any, stage: int) -> None:
             is_explained = was_dropped or any(_fits(inside, item, it, stage) for it in untried)
             if is_fixed or not is_explained:
                 raise
+
+
+def _fingerprint(text: str) -> str:
+    """Return a key for an item's JSON that stays the same if a list inside it is reordered."""
+    return "".join(sorted(text))
 
 
 def _fits(shape: Shape, sent: object, received: object, stage: int) -> bool:
