@@ -229,6 +229,7 @@ def test_soak_benchmark_loses_nothing_in_a_few_seconds() -> None:
 @pytest.mark.slow
 @pytest.mark.extended
 def test_make_coverage_reports_only_partly_covered_files(clone: Path) -> None:
-    report = make("coverage", "ONLY=tests/rabbitmq_workers/publishing/test_confirms.py", folder=clone)
+    tests = "tests/rabbitmq_workers/publishing/test_confirms.py"
+    report = make("coverage", f"ONLY={tests}", folder=clone)
     assert re.search(r"^apps/rabbitmq_workers/consume/runners/timeouts.py +\d+ +\d+", report, re.M)
     assert "apps/rabbitmq_workers/__init__.py" not in report

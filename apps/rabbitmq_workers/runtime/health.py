@@ -139,7 +139,7 @@ class Server(ThreadingHTTPServer):
         self._open.pop(request, None)
         super().shutdown_request(request)
 
-    def handle_error(self, request: Any, client_address: Any) -> None:
+    def handle_error(self, *_: object) -> None:
         """Log why a request failed, such as an error in a metric, unless its client has left."""
         error = sys.exception()
         if error and not isinstance(error, BrokenPipeError | ConnectionResetError):
