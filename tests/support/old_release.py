@@ -14,9 +14,13 @@ from devcluster.host.programs import Program
 from tests.support.default_images import default_image
 
 FORMAT_1 = "4b523091"
-"""The commit of 0.5.0. To try another one, pass OLD=COMMIT to `make drills`."""
+"""The commit of 0.5.0."""
+FORMAT_2 = "678c8d9d"
+"""The commit of 0.6.0."""
 FORMAT_3 = "8297b471"
 """The commit of 0.7.0."""
+OLD = os.environ.get("OLD", FORMAT_1)
+"""The release that the drills start from. To choose one, pass OLD=COMMIT to `make drills`."""
 OLD_PYTHON = Program("python3", "python", "3.13.16")
 """The Python in the images of 0.5.0 and 0.6.0."""
 
@@ -45,9 +49,8 @@ def old_worker_image(old: Path) -> Image:
     return image
 
 
-def check_out(folder: Path, commit: str = "") -> Path:
+def check_out(folder: Path, commit: str = OLD) -> Path:
     """Clone the old release into a new folder, with its own programs in .venv/bin."""
-    commit = commit or os.environ.get("OLD", FORMAT_1)
     run(["git", "clone", "--quiet", "--no-checkout", REPOSITORY, folder])
     run(["git", "-C", folder, "checkout", "--quiet", commit])
     run(["make", "-C", folder, ".venv/runtime", f"PYTHON={sys.executable}"])

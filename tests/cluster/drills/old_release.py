@@ -18,7 +18,14 @@ from tests.cluster.support.own_images import FULLNAME, administrator_login, port
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.support.old_release import check_out, old_default_images, old_workers_command
+from tests.support.old_release import (
+    FORMAT_2,
+    FORMAT_3,
+    OLD,
+    check_out,
+    old_default_images,
+    old_workers_command,
+)
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages")
 
@@ -88,9 +95,48 @@ else:
     print(f"found {len(bodies)}.")
 """
 """Ten orders expire each second, so that only the queue's policy keeps them."""
+LEGACY = """
+
+import time
+from rabbitmq_workers import is_shutting_down
+
+
+@app.consumer("legacy")
+def bill(order: int, message: Message) -> None:
+    while not IS_FIXED:
+        if is_shutting_down():
+            raise InterruptedError
+        time.sleep(0.1)
+    if message.headers["x-carried-delivery-count"]:
+        book(order, message)
+"""
+"""Until it is fixed, this handler leaves the messages that its worker has renewed in the queue."""
+CRASHING_CLIENT = """
+import os, pika
+
+parameters = pika.URLParameters(os.environ["MQ_URL"])
+parameters.credentials.password = os.environ["MQ_PASSWORD"]
+channel = pika.BlockingConnection(parameters).channel()
+channel.confirm_delivery()
+channel.queue_declare("legacy", durable=True, arguments={"x-queue-type": "quorum"})
+channel.queue_bind("legacy", "amq.topic", "order.*")
+for order in range(40, 50):
+    properties = pika.BasicProperties(headers={"shop": "north"})
+    channel.basic_publish("amq.topic", "order.placed", str(order), properties)
+    assert channel.basic_get("legacy")[0]
+"""
+"""Each of its messages has one failed delivery, for which a worker of 0.7.0 renews it."""
+SHIELDED = """
+queues:
+  legacy: {adopt: false}
+policies:
+  stale: {pattern: ^orders, priority: 5, definition: {message-ttl: 86400000, max-length: 5}}
+"""
+"""0.7.0 keeps this entry from the dead letters and the delayed messages with shields."""
 ORDERS = 9000
 DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
 UPGRADED, ROLLED_BACK = range(30, 33), range(33, 36)
+RENEWED = range(40, 50)
 
 
 @pytest.fixture
@@ -202,9 +248,52 @@ def test_rollback_with_a_ttl_policy_loses_nothing_after_a_redrive(user: Reader) 
 
     user.run("helm rollback own 1 --wait --timeout 10m")
 
-    wait_for(lambda: "orders.dead\tchart:stale" in rabbitmqctl(user, "list_queues name policy"))
+    policy = "amq.shield" if OLD == FORMAT_3 else "chart:stale"
+    wait_for(lambda: policy in policy_of(user, "orders.dead"))
     publish(user, "workers", [*ROLLED_BACK])
     wait_for(lambda: booked(user) == [(order, 1) for order in ROLLED_BACK])
+
+
+def test_shields_marks_and_renewed_messages_of_format_3_are_taken_over(user: Reader) -> None:
+    old = check_out(user.folder / "old", FORMAT_3)
+    user.target.cluster.load(old_default_images(old))
+    old_workers = old_workers_command(old)
+    files = {"audit.yaml": AUDIT, "shielded.yaml": SHIELDED, "client.py": CRASHING_CLIENT}
+    for name, text in files.items():
+        (user.folder / name).write_text(text)
+    broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
+    fixed = APP.format(is_fixed=True, keys=["order.*"]) + LEGACY
+
+    deploy(user, broken, old_workers, "old/chart -f audit.yaml")
+    run_connected(user, "python client.py")
+    values = "-f shielded.yaml --set queues.audit.type=quorum"  # This forgets audit's binding.
+    deploy(user, broken + LEGACY, old_workers, f"old/chart {values}")
+    publish(user, old_workers, [*DEAD, *DELAYED])
+    wait_for(lambda: count_messages(user, "orders.d") == 20)
+    wait_for(lambda: read_log(user).count('"event": "renewed"') == len(RENEWED))
+    deploy(user, broken + LEGACY, old_workers, f"old/chart {values} --set consumer.replicas=0")
+    assert "amq.shield" in policy_of(user, "orders.dead")
+    assert count_messages(user, "legacy") == len(RENEWED)
+
+    deploy(user, fixed, "workers", f"./chart {values}")
+
+    attempts = dict.fromkeys(DELAYED, 2) | dict.fromkeys(RENEWED, 1)
+    wait_for(lambda: len(booked(user)) >= len(attempts))
+    assert booked(user) == sorted(attempts.items())
+    assert count_messages(user, "orders.dead") == len(DEAD)
+    assert "amq.shield" not in rabbitmqctl(user, "list_policies")
+    assert event_bindings(user) == [("audit", "order.*"), ("orders", "order.*")]
+
+    # The kept binding still has its mark, or the reconciler wouldn't delete it.
+    deploy(user, fixed, "workers", f"./chart {values} --set-json 'queues.audit.bindings={{}}'")
+    assert event_bindings(user) == [("orders", "order.*")]
+
+    user.run("helm rollback own 3 --wait --timeout 10m")
+
+    wait_for(lambda: "amq.shield" in policy_of(user, "orders.dead"))
+    wait_for(lambda: ("orders", "retired.*") in event_bindings(user))
+    assert count_messages(user, "orders.dead") == len(DEAD)
+    assert count_messages(user, "audit") == len(DEAD) + len(DELAYED)
 
 
 def deploy(user: Reader, app: str, workers: str, chart: str) -> None:
@@ -235,6 +324,11 @@ def count_messages(user: Reader, prefix: str) -> int:
     return sum(int(count) for name, count in rows if name.startswith(prefix))
 
 
+def policy_of(user: Reader, queue: str) -> str:
+    rows = rabbitmqctl(user, "list_queues name policy")
+    return dict(re.findall(r"(?m)^(\S+)\t(.*)$", rows))[queue]
+
+
 def event_bindings(user: Reader) -> list[tuple[str, str]]:
     """Return the queue and the routing key of each binding to the exchange `events`."""
     rows = rabbitmqctl(user, "list_bindings source_name destination_name routing_key")
@@ -253,15 +347,19 @@ def read_secrets(user: Reader) -> dict[str, str]:
     return secrets
 
 
+def read_log(user: Reader) -> str:
+    return user.run("kubectl logs --tail=-1 --selector app.kubernetes.io/component=consumer")
+
+
 def booked(user: Reader) -> list[tuple[int, int]]:
     """Return each order that arrived with its header and routing key, and its attempt."""
-    log = user.run("kubectl logs --tail=-1 --selector app.kubernetes.io/component=consumer")
-    found = re.findall(r"booked (\d+) north order\.placed attempt (\d+)\.", log)
+    found = re.findall(r"booked (\d+) north order\.placed attempt (\d+)\.", read_log(user))
     return sorted((int(order), int(attempt)) for order, attempt in found)
 
 
 def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user: Reader) -> None:
-    user.target.cluster.load(old_default_images(check_out(user.folder / "old")))
+    commit = FORMAT_2 if OLD == FORMAT_3 else OLD  # 0.7.0 has no `kind: Job`.
+    user.target.cluster.load(old_default_images(check_out(user.folder / "old", commit)))
     client = ReleaseClient(user.target)
     source = "def rows():\n    yield ['row'] * 100\n"
     values = {
