@@ -117,7 +117,7 @@ def test_global_qos_is_denied_only_on_a_version_that_surely_permits_it(
     assert conf.get("deprecated_features.permit.global_qos") == permit
 
 
-def test_global_qos_can_be_permitted_again_as_the_changelog_says(render: Render) -> None:
+def test_global_qos_can_be_permitted_again_as_the_upgrade_step_says(render: Render) -> None:
     setting = "deprecated_features.permit.global_qos = true"
     release = render({"broker": {"image": {"tag": "4.2.5"}, "extraConfig": setting}})
     assert setting in release.get("ConfigMap", "broker").body["data"]["90-user.conf"]

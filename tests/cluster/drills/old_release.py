@@ -378,11 +378,11 @@ def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user:
     assert batches.runs(client, "producer") == []
     assert count_messages(user, "rows") == 100
 
-    # As the changelog warns, a revision that has the Job runs it again.
+    # As the upgrade steps warn, a revision that has the Job runs it again.
     user.run("helm rollback own --wait --wait-for-jobs --timeout 10m")
     wait_for(lambda: count_messages(user, "rows") == 200)
 
-    # So the changelog turns the Job off first, which leaves a revision to go back to.
+    # So the steps turn the Job off first, which leaves a revision to go back to.
     user.run(f"{upgrade} old/chart --set producer.enabled=false")
     user.run(f"{upgrade} ./chart --set producer.kind=CronJob")
     batches.start_run(client, "import-1", "producer")
