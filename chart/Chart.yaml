@@ -2,7 +2,7 @@ apiVersion: v2
 name: rabbitmq-workers
 description: RabbitMQ, producers and consumers in one release, with at-least-once delivery
 type: application
-version: 0.7.0
+version: 0.8.0
 # The RabbitMQ release; the broker's image tag follows it.
 appVersion: "4.3.9"
 # The -0 allows vendor suffixes, as in 1.33.4-gke.1.
@@ -22,12 +22,12 @@ annotations:
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
     - {kind: security, description: "The default RabbitMQ is 4.3.9, so the upgrade restarts the brokers"}
-    - {kind: changed, description: "Pods run Python 3.15"}
-    - {kind: removed, description: "A batch is a CronJob whose runs you start, and kind: Job is refused"}
-    - {kind: added, description: "wait-empty tells when a batch has been handled"}
-    - {kind: changed, description: "An entry of policies adds to a queue's own policy instead of replacing it"}
-    - {kind: fixed, description: "A forgotten values file no longer deletes bindings or replaces passwords"}
-    - {kind: fixed, description: "A full queue without dead letters refuses new messages instead of dropping old ones"}
+    - {kind: security, description: "Code that you ship in the values is in a Secret, and no longer in a ConfigMap"}
+    - {kind: added, description: "A Python worker of the kind CronJob can run a command, such as a migration"}
+    - {kind: changed, description: "A queue's own values win over an entry of policies"}
+    - {kind: changed, description: "An upgrade that drops a queue's bindings without stating {} is refused"}
+    - {kind: removed, description: "Worker images with a library before 0.7.0 or a Python before 3.15 are no longer supported"}
+    - {kind: fixed, description: "Celery before 5.7 can consume quorum queues on RabbitMQ 4.1 and 4.2"}
   artifacthub.io/images: |
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.9-management

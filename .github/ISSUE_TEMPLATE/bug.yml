@@ -27,4 +27,4 @@ body:
     id: versions
     attributes:
       label: Versions
-      placeholder: chart 0.7.0, Helm 4.0.1, Kubernetes 1.34
+      placeholder: chart 0.8.0, Helm 4.0.1, Kubernetes 1.34
