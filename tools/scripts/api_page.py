@@ -37,7 +37,7 @@ GUIDES = {
     "app.App.task": "[Tasks](../guides/workers/tasks.md)",
     "app.App.consumer": "[Handlers](../guides/workers/handlers.md)",
     "app.App.periodic": "[Run on a schedule](../guides/workers/periodic.md)",
-    "handlers.Lifespan": "[Start and stop](../guides/workers/handlers.md#start-and-stop)",
+    "handlers.signatures.Lifespan": "[Start and stop](../guides/workers/handlers.md#start-and-stop)",
     "publishing.Publisher.publish": PUBLISHING,
     "publishing.Publisher.publish_many": PUBLISHING,
     "message.Publishing": "[Run a batch](../guides/workers/batches.md)",
