@@ -80,7 +80,9 @@ def test_worker_handles_and_dead_letters_on_a_broker_with_only_the_old_queue(
         finally:
             consumer.kill()
 
-    commands = section(read_page(PAGE), "Run it on your own broker")
+    linked = read_page("guides/workers/without-the-chart.md")
+    commands = section(linked, "Use a queue that already exists")
+    commands += section(read_page(PAGE), "Run it on your own broker")
     assert check_page(commands, project) == [0] * 5
     assert (shop.depth("orders"), shop.depth("orders.dead")) == (0, 1)
     broker.delete_vhost(shop.vhost)
