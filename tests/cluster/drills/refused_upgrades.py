@@ -39,7 +39,7 @@ app = App()
 def book(order: int) -> None:
     print(f"booked order {{order}}.", flush=True)
 """
-STEPS = section(read_page("guides/chart/clients.md"), "If the queue already exists")
+STEPS = section(read_page("guides/chart/queues.md"), "Keep the queue's name")
 CONSUMERS = "--selector app.kubernetes.io/component=consumer"
 STOPPED = "--set consumer.replicas=0"
 RUNNING = "--set consumer.replicas=2"
@@ -249,7 +249,7 @@ def change_an_argument_and_roll_back(shop: Shop) -> None:
 
 
 def replace_the_queue(shop: Shop) -> None:
-    """Follow the steps in clients.md."""
+    """Follow the steps in queues.md."""
     commands = [code for code in inline_code(STEPS) if code.startswith(("kubectl", "workers dead"))]
     park, pause, delete, resume, bring_back = commands
 
