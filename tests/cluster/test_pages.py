@@ -129,7 +129,7 @@ def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> No
     demo.run(f"{upgrade} {fixed} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
-    seen, moved = demo.run_page(section(read_page("guides/chart/queues.md"), "Messages that fail"))
+    seen, moved = demo.run_page(section(read_page("guides/workers/retries.md"), "Dead letters"))
     (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
     assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed
