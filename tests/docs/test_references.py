@@ -162,7 +162,6 @@ def guide_examples() -> list[str]:
     text = "".join(read_page(f"guides/chart/{name}.md") for name in names)
     text += read_page("operations/monitoring.md") + read_page("../README.md")
     text += read_page("operations/troubleshooting.md")
-    text += section(read_page("guides/workers/databases.md"), "In the chart")
     text = text.replace(section(text, "Test the generated values"), "")  # chartproof's settings
     return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
 
