@@ -1,4 +1,4 @@
-# Publishes a tag, see docs/reference/releasing.md:
+# Publishes a tag, see docs/maintainers/releasing.md:
 #   worker image  ghcr.io/owner/repo/rabbitmq-workers:VERSION
 #   chart         oci://ghcr.io/owner/repo/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry
