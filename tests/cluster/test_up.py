@@ -35,6 +35,8 @@ from tests.cluster.support.releases import (
 )
 from tests.support.bad_input import assert_up_without_root_is_refused
 from tests.support.clones import clone_project
+from tests.support.commands import shell_lines
+from tests.support.guide import read_page
 from tests.support.make import make
 from tests.support.shell import Shell
 
@@ -155,6 +157,8 @@ def test_readme_works_as_typed_in_one_shell(
         logs = "kubectl logs deploy/shop-rabbitmq-workers-consumer --all-pods"
         wait_for(lambda: "booked a cup: 450 cents" in shell.run(logs))
 
+        shell.run("cd my-shop")
+        printed += move_passwords_to_own_secrets(shell)
         secret = "kubectl get secret shop-app -o 'go-template={{ .data.password | base64decode }}'"
         login = "kubectl exec shop-rabbitmq-workers-broker-0 -- rabbitmqctl authenticate_user"
         assert "Success" in shell.run(f"{login} shop-app $({secret})")
@@ -165,6 +169,19 @@ def test_readme_works_as_typed_in_one_shell(
     assert "roll back" not in printed
     assert "generated password" not in printed
     assert "WARNING: users." not in printed
+
+
+def move_passwords_to_own_secrets(shell: Shell) -> str:
+    """Give the README's release the Secrets of the guide that it links to. Return Helm's output."""
+    for command in shell_lines(read_page("guides/chart/secrets.md")):
+        if command.startswith("kubectl create secret"):
+            shell.run(command)
+
+    return shell.run(
+        "workers values shop:app | helm upgrade shop ../chart -f my-values.yaml -f - --wait"
+        " --set broker.auth.existingSecret=broker-credentials"
+        " --set users.shop-app.existingSecret=shop-app"
+    )
 
 
 @pytest.mark.extended
