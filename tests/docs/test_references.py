@@ -109,6 +109,17 @@ def test_command_page_links_to_what_it_has_shown_and_keeps_what_differs() -> Non
     assert "The exit codes are those of [`workers run`](#workers-run)." in notes
 
 
+def test_command_page_describes_an_option_once_and_keeps_a_choice_in_the_usage() -> None:
+    page = command_pages.page("workers")
+    shown, notes = section(page, "workers dead redrive").rsplit("```", 1)
+
+    assert "usage: workers dead redrive [OPTIONS] QUEUE\n" in shown
+    assert "--to QUEUE" in shown
+    assert "--exact" not in shown
+    assert "`--exact`" in notes
+    assert "[OPTIONS] [--include PATH | --no-code] module:app" in section(page, "workers values")
+
+
 @pytest.mark.parametrize("path", PAGES, ids=page_name)
 def test_commands_and_their_options_exist(path: Path) -> None:
     page = path.read_text("utf-8")

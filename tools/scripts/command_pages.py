@@ -21,6 +21,11 @@ _COMMAND = re.compile(r"^ {2,4}([a-z]+)\b", re.M)
 _HELP_OPTION = re.compile(r"^  -h, --help .*\n", re.M)
 _LIST = re.compile(r"^(?P<title>\S.*):\n(?P<entries>(?:  .*\n)*)(?:\n|\Z)", re.M)
 _ENTRY = re.compile(r"^  \S.*\n(?:   .*\n)*", re.M)
+_USAGE = re.compile(r"\Ausage: .*(?:\n +.*)*")
+_OPTION_IN_USAGE = re.compile(r" \[-[^][|]*(?:\[[^]]*\])?\]")
+"""Matches `[--id ID [ID ...]]`, but not a choice such as `[--include PATH | --no-code]`."""
+_MINOR_ENTRY = re.compile(r"  (?:-\w, )?(?P<name>--[\w-]+|MQ_(?!URL\b)\w+)")
+"""Matches an option or a variable that the page describes only once. `MQ_URL` is essential."""
 _CONNECTION_NOTE = re.compile(r"^For TLS, credentials .*\n", re.M)
 
 _SHARED_LISTS = {
@@ -70,13 +75,12 @@ class Repeats:
     def remove(self, command: str, text: str) -> tuple[str, list[str]]:
         """Return a help text without the parts that the page has shown, and links to them."""
         notes: list[str] = []
-        variables: dict[str, list[str]] = defaultdict(list)
+        left_out: dict[str, list[str]] = defaultdict(list)
 
         def shorten_entry(entry: re.Match[str]) -> str:
-            name = entry[0].split()[0]
-            is_minor_variable = name.startswith("MQ_") and name != "MQ_URL"
-            if is_minor_variable and (link := self._shown_before(command, entry[0])):
-                variables[link].append(f"`{name}`")
+            minor = _MINOR_ENTRY.match(entry[0])
+            if minor and (link := self._shown_before(command, entry[0])):
+                left_out[link].append(f"`{minor['name']}`")
                 return ""
             return entry[0]
 
@@ -90,16 +94,24 @@ class Repeats:
             return f"{found['title']}:\n{entries}\n" if entries else ""
 
         text = _CONNECTION_NOTE.sub("", _HELP_OPTION.sub("", text))
+        text = _USAGE.sub(_shorten_usage, text)
         text = _LIST.sub(shorten_list, text)
 
-        for link, names in variables.items():
-            notes.append(f"Like {link}, the command also reads {', '.join(names)}.")
+        for link, names in left_out.items():
+            notes.append(f"Like {link}, the command also takes {', '.join(names)}.")
         return text.rstrip(), notes
 
     def _shown_before(self, command: str, text: str) -> str | None:
         """Return a link to an earlier command whose help has the same words, if there is one."""
         first = self._first_commands.setdefault(tuple(text.split()), command)
         return None if first == command else f"[`{first}`](#{first.replace(' ', '-')})"
+
+
+def _shorten_usage(usage: re.Match[str]) -> str:
+    """Write `[OPTIONS]` in place of the options, which the help lists again below."""
+    line = " ".join(usage[0].split()).replace(" [-h]", "")
+    before, *after = _OPTION_IN_USAGE.split(line)
+    return f"{before} [OPTIONS]{''.join(after)}" if after else line
 
 
 def help_text(command: str) -> str:
