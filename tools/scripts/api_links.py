@@ -19,6 +19,8 @@ OPTION_CLASSES = ("HandlerOptions", "ConsumerOptions")
 """Users write the members of these classes as keywords, so their anchors name no class."""
 AMBIGUOUS = {"timeout"}
 """Both a handler's option and a parameter of `publish`."""
+WITHOUT_SIGNATURE = {"publish_async", "publish_many_async", "Lifespan", "MessageContext"}
+"""The signatures of these entries would only repeat another signature, or their heading."""
 
 
 class Entry(NamedTuple):
@@ -74,6 +76,9 @@ def _read_entries(page: str) -> Iterator[Entry]:
 
 
 def _write_entry(entry: Entry, names: set[str]) -> str:
+    if entry.name in WITHOUT_SIGNATURE:
+        entry = entry._replace(signature="")
+
     text = _link_text(entry, names)
     parts = [f"{entry.level} `{entry.name}`", entry.signature]
 

@@ -58,7 +58,7 @@ def page() -> str:
         "rabbitmq_workers",
         search_paths=[ROOT / "apps"],
         docstring_parser="google",
-        extensions=griffe.load_extensions(PlainAttributes(), ExamplesInGuides()),
+        extensions=griffe.load_extensions(PlainAttributes(), ExamplesInGuides(), FieldsOnce()),
     )
     loader = ChoiceLoader([FileSystemLoader(TEMPLATES), PackageLoader("griffe2md")])
     environment = griffe2md.prepare_env(Environment(loader=loader))  # noqa: S701 (not HTML)
@@ -112,6 +112,15 @@ class ExamplesInGuides(griffe.Extension):
             docstring = pkg[name].docstring
             text, _example = docstring.value.split("\nExample:\n")
             docstring.value = f"{text}\nFor an example, see {link}."
+
+
+class FieldsOnce(griffe.Extension):
+    """Leaves out the parameters of `Message`, which the page describes as its attributes."""
+
+    def on_package(self, *, pkg: griffe.Module, **_others: Any) -> None:
+        """Remove the docstring's section `Args`."""
+        docstring = pkg["Message"].docstring
+        docstring.value = re.sub(r"\nArgs:\n(?: .*\n)+", "", docstring.value)
 
 
 if __name__ == "__main__":
