@@ -31,17 +31,26 @@ CONFIG: Any = {
     "summary": False,
 }
 
+LIFESPAN = "[Start and stop](../guides/workers/handlers.md#start-and-stop)"
 PUBLISHING = "[Publish messages](../guides/workers/publishing.md)"
+TESTING = "[Test handlers](../guides/workers/testing.md)"
 GUIDES = {
     "app.App": "[Write your first worker](../getting-started/first-worker.md#2-write-the-service)",
     "app.App.task": "[Tasks](../guides/workers/tasks.md)",
     "app.App.consumer": "[Handlers](../guides/workers/handlers.md)",
     "app.App.periodic": "[Run on a schedule](../guides/workers/periodic.md)",
-    "handlers.signatures.Lifespan": "[Start and stop](../guides/workers/handlers.md#start-and-stop)",
+    "errors.Reject": "[From pika](../guides/workers/from-pika.md)",
+    "errors.Retry": "[Retries and dead letters](../guides/workers/retries.md)",
+    "handlers.signatures.Lifespan": LIFESPAN,
+    "handlers.signatures.MessageContext": "[Use Django](../guides/workers/django.md)",
     "publishing.Publisher.publish": PUBLISHING,
     "publishing.Publisher.publish_many": PUBLISHING,
+    "publishing.Publisher.publish_async": PUBLISHING,
+    "publishing.Publisher.publish_many_async": "[Tasks](../guides/workers/tasks.md)",
     "message.Publishing": "[Run a batch](../guides/workers/batches.md)",
-    "testing.broker.MemoryBroker": "[Test handlers](../guides/workers/testing.md)",
+    "testing.broker.MemoryBroker": TESTING,
+    "testing.broker.MemoryBroker.advance": TESTING,
+    "testing.broker.MemoryBroker.trigger": "[Run on a schedule](../guides/workers/periodic.md)",
     "testing.broker.MemoryBroker.produce": "[Run a batch](../guides/workers/batches.md#test-it)",
 }
 """The objects whose docstring has nearly the same example as a guide, and a link to that guide."""
