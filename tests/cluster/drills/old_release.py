@@ -111,7 +111,7 @@ def bill(order: int, message: Message) -> None:
         book(order, message)
 """
 """Until it is fixed, this handler leaves the messages that its worker has renewed in the queue."""
-CRASHING_CLIENT = """
+FAILING_CLIENT = """
 import os, pika
 
 parameters = pika.URLParameters(os.environ["MQ_URL"])
@@ -123,16 +123,21 @@ channel.queue_bind("legacy", "amq.topic", "order.*")
 for order in range(40, 50):
     properties = pika.BasicProperties(headers={"shop": "north"})
     channel.basic_publish("amq.topic", "order.placed", str(order), properties)
-    assert channel.basic_get("legacy")[0]
+
+for _ in range(2):
+    tags = [channel.basic_get("legacy")[0].delivery_tag for _ in range(10)]
+    for tag in tags:
+        channel.basic_reject(tag)
+    channel.connection.sleep(1)
 """
-"""Each of its messages has one failed delivery, for which a worker of 0.7.0 renews it."""
-SHIELDED = """
+"""Each of its messages has two failed deliveries, for which a worker of 0.7.0 renews it."""
+STALE = """
 queues:
   legacy: {adopt: false}
 policies:
   stale: {pattern: ^orders, priority: 5, definition: {message-ttl: 86400000, max-length: 5}}
 """
-"""0.7.0 keeps this entry from the dead letters and the delayed messages with shields."""
+"""0.7.0 keeps this entry from the dead letters and the delayed messages, as today's chart does."""
 ORDERS = 9000
 DEAD, DELAYED, BACKLOG = range(10), range(10, 20), range(20, 30)
 UPGRADED, ROLLED_BACK = range(30, 33), range(33, 36)
@@ -248,17 +253,17 @@ def test_rollback_with_a_ttl_policy_loses_nothing_after_a_redrive(user: Reader) 
 
     user.run("helm rollback own 1 --wait --timeout 10m")
 
-    policy = "amq.shield" if OLD == FORMAT_3 else "chart:stale"
-    wait_for(lambda: policy in policy_of(user, "orders.dead"))
+    policy = "chart:orders.dead" if OLD == FORMAT_3 else "chart:stale"
+    wait_for(lambda: f"orders.dead\t{policy}" in rabbitmqctl(user, "list_queues name policy"))
     publish(user, "workers", [*ROLLED_BACK])
     wait_for(lambda: booked(user) == [(order, 1) for order in ROLLED_BACK])
 
 
-def test_shields_marks_and_renewed_messages_of_format_3_are_taken_over(user: Reader) -> None:
+def test_marks_and_renewed_messages_of_format_3_are_taken_over(user: Reader) -> None:
     old = check_out(user.folder / "old", FORMAT_3)
     user.target.cluster.load(old_default_images(old))
     old_workers = old_workers_command(old)
-    files = {"audit.yaml": AUDIT, "shielded.yaml": SHIELDED, "client.py": CRASHING_CLIENT}
+    files = {"audit.yaml": AUDIT, "stale.yaml": STALE, "client.py": FAILING_CLIENT}
     for name, text in files.items():
         (user.folder / name).write_text(text)
     broken = APP.format(is_fixed=False, keys=["order.*", "retired.*"])
@@ -266,13 +271,12 @@ def test_shields_marks_and_renewed_messages_of_format_3_are_taken_over(user: Rea
 
     deploy(user, broken, old_workers, "old/chart -f audit.yaml")
     run_connected(user, "python client.py")
-    values = "-f shielded.yaml --set queues.audit.type=quorum"  # This forgets audit's binding.
+    values = "-f stale.yaml --set queues.audit.type=quorum"  # This forgets audit's binding.
     deploy(user, broken + LEGACY, old_workers, f"old/chart {values}")
     publish(user, old_workers, [*DEAD, *DELAYED])
     wait_for(lambda: count_messages(user, "orders.d") == 20)
     wait_for(lambda: read_log(user).count('"event": "renewed"') == len(RENEWED))
     deploy(user, broken + LEGACY, old_workers, f"old/chart {values} --set consumer.replicas=0")
-    assert "amq.shield" in policy_of(user, "orders.dead")
     assert count_messages(user, "legacy") == len(RENEWED)
 
     deploy(user, fixed, "workers", f"./chart {values}")
@@ -281,7 +285,6 @@ def test_shields_marks_and_renewed_messages_of_format_3_are_taken_over(user: Rea
     wait_for(lambda: len(booked(user)) >= len(attempts))
     assert booked(user) == sorted(attempts.items())
     assert count_messages(user, "orders.dead") == len(DEAD)
-    assert "amq.shield" not in rabbitmqctl(user, "list_policies")
     assert event_bindings(user) == [("audit", "order.*"), ("orders", "order.*")]
 
     # The kept binding still has its mark, or the reconciler wouldn't delete it.
@@ -290,7 +293,6 @@ def test_shields_marks_and_renewed_messages_of_format_3_are_taken_over(user: Rea
 
     user.run("helm rollback own 3 --wait --timeout 10m")
 
-    wait_for(lambda: "amq.shield" in policy_of(user, "orders.dead"))
     wait_for(lambda: ("orders", "retired.*") in event_bindings(user))
     assert count_messages(user, "orders.dead") == len(DEAD)
     assert count_messages(user, "audit") == len(DEAD) + len(DELAYED)
@@ -322,11 +324,6 @@ def rabbitmqctl(user: Reader, words: str) -> str:
 def count_messages(user: Reader, prefix: str) -> int:
     rows = re.findall(r"(?m)^(\S+)\t(\d+)$", rabbitmqctl(user, "list_queues name messages"))
     return sum(int(count) for name, count in rows if name.startswith(prefix))
-
-
-def policy_of(user: Reader, queue: str) -> str:
-    rows = rabbitmqctl(user, "list_queues name policy")
-    return dict(re.findall(r"(?m)^(\S+)\t(.*)$", rows))[queue]
 
 
 def event_bindings(user: Reader) -> list[tuple[str, str]]:
