@@ -37,24 +37,21 @@ Usage: dict "root" $ "source" ENTRY "name" VARIABLE
 {{- end -}}
 
 {{/*
-Prints the main container of each Deployment, CronJob and Job that this chart has in the release, as
-JSON, by component. Hooks are left out. It goes by the chart's label, which `nameOverride` doesn't
-change.
+Prints the main container of each Deployment and CronJob that this chart has in the release, as JSON,
+by component. It goes by the chart's label, which `nameOverride` doesn't change.
 Usage: root
 */}}
 {{- define "rabbitmq-workers.lookup.workloads" -}}
   {{- $deployments := (lookup "apps/v1" "Deployment" .Release.Namespace "").items | default list -}}
   {{- $cronJobs := (lookup "batch/v1" "CronJob" .Release.Namespace "").items | default list -}}
-  {{- $jobs := (lookup "batch/v1" "Job" .Release.Namespace "").items | default list -}}
   {{- $chart := printf "^%s-v?[0-9]" (regexQuoteMeta .Chart.Name) -}}
 
   {{- $found := dict -}}
-  {{- range concat $jobs $cronJobs $deployments -}}
+  {{- range concat $cronJobs $deployments -}}
     {{- $labels := .metadata.labels | default dict -}}
     {{- $isInRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
     {{- $isOurs := regexMatch $chart (get $labels "helm.sh/chart") -}}
-    {{- $isHook := hasKey (.metadata.annotations | default dict) "helm.sh/hook" -}}
-    {{- if and $isInRelease $isOurs (not $isHook) -}}
+    {{- if and $isInRelease $isOurs -}}
       {{- $component := get $labels "app.kubernetes.io/component" -}}
       {{- range (.spec.jobTemplate | default .).spec.template.spec.containers -}}
         {{- if eq .name $component -}}

@@ -70,20 +70,6 @@ def test_upgrade_that_would_start_a_sample_is_refused_until_it_asks_for_the_samp
     assert render(load_values(sets=[each for each in (after, *advice) if each]), options).manifests
 
 
-def test_job_of_an_earlier_chart_is_evidence_too(render: Render) -> None:
-    sets = "producer.source=shop:rows,producer.kind=CronJob"
-    template = render(values(sets)).get("CronJob", "producer").body["spec"]["jobTemplate"]
-    job = {"apiVersion": "batch/v1", "kind": "Job", **template}
-    job["metadata"] = template["metadata"] | {"name": "producer-ce6bef97"}
-    live = upgrade_of(render, sets, ("ConfigMap", "StatefulSet", "Deployment")).objects
-
-    (error,) = refusals(
-        render, {}, RenderOptions(is_upgrade=True, objects=(*live, json.dumps(job)))
-    )
-
-    assert error.startswith("producer runs shop:rows")
-
-
 @pytest.mark.parametrize("before", [BROKER_ONLY, APP])
 def test_refusal_of_a_consumer_names_its_handler(render: Render, before: str) -> None:
     forgetful = values("producer.enabled=false,consumer.queues={orders}")

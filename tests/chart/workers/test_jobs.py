@@ -75,13 +75,14 @@ def test_run_has_the_workers_labels_and_its_number_of_pods(render: Render) -> No
 
 
 @pytest.mark.parametrize("section", ["producer", "workerDefaults"])
-def test_kind_job_is_refused_with_the_upgrade_step(render: Render, section: str) -> None:
-    values = {"producer": {"source": "orders:read", "backoffLimit": 1}}
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_kind_job_is_refused_with_the_kinds_that_exist(
+    render: Render, section: str, is_enabled: bool
+) -> None:
+    values = {"producer": {"source": "orders:read", "enabled": is_enabled}}
 
-    [error] = refusals(render, merge(values, {section: {"kind": "Job"}}))
-
-    assert error.startswith("producer.kind is Job")
-    assert re.search(f"Job finish.*enabled to false.* to CronJob.*--from=cronjob/{NAME}", error)
+    with pytest.raises(ValuesError, match=rf"{section}\.kind.*Deployment.*CronJob"):
+        render(merge(values, {section: {"kind": "Job"}}))
 
 
 def test_error_about_another_kind_does_not_offer_job(render: Render) -> None:
@@ -100,12 +101,6 @@ def test_notes_prefer_the_install_log_of_a_worker_that_has_pods(
     notes = render(others | {"workers": {"import": {"role": "producer", **SOURCE}}}).notes
 
     assert re.findall(r"--container install .*component=(\S+)", notes) == [named]
-
-
-def test_worker_that_is_off_may_keep_kind_job(render: Render) -> None:
-    release = render({"producer": {**SOURCE, "kind": "Job", "enabled": False}})
-
-    assert not release.of_kind("CronJob")
 
 
 def test_worker_and_schedule_with_the_same_name_are_refused(render: Render) -> None:

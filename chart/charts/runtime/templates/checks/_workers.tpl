@@ -207,14 +207,7 @@ Usage: SCOPE
     {{- end }}
   {{- end }}
 
-  {{- if eq (toString .componentValues.kind) "Job" }}
-    - {{ $.path }}.kind is Job, which the chart has replaced by CronJob, because upgrades and rollbacks
-      ran a Job again. First let a running Job finish. Then set {{ $.path }}.enabled to false and upgrade
-      with your old version of the chart, so that rolling back this upgrade won't run the Job again.
-      Then turn the worker on, set {{ $.path }}.kind to CronJob, and start each run with
-      `kubectl create job NAME --namespace {{ .root.Release.Namespace }}
-      --from=cronjob/{{ include "rabbitmq-workers.worker.cronJobName" . }}`
-  {{- else if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
+  {{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
     - {{ $.path }}.kind is CronJob, but {{ $.path }}.source is the sample producer, which never ends:
       use Deployment, or a finite source
   {{- end }}
