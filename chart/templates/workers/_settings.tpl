@@ -143,8 +143,7 @@ Usage: dict "worker" SCOPE "name" NAME
 
 {{/*
 Prints "policy" if a queue dead-letters, and "off" if the user has turned that off. Without this
-hint, a consumer rejects no message during an alarm. Never print "broker": the library of 0.6.0 then
-rejects without proof that the queue has got its policy.
+hint, a consumer rejects no message during an alarm.
 Usage: an entry of `.facts.queues`
 */}}
 {{- define "rabbitmq-workers.worker.deadLetterHint" -}}

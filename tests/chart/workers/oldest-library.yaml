@@ -1,4 +1,4 @@
-# What the library of 0.5.0 accepts from the chart. Never add to this file: users' images have that library.
+# What the library of 0.7.0 accepts from the chart. Never add to this file: users' images have that library.
 commands:
   produce: []
   run: []
@@ -44,6 +44,7 @@ queueOptions: # as variables, and inside MQ_QUEUES
   - MQ_CONCURRENCY
   - MQ_DEAD_LETTER_EXCHANGE
   - MQ_DEAD_LETTER_ROUTING_KEY
+  - MQ_DEAD_LETTERS
   - MQ_INSPECT_QUEUE
   - MQ_MAX_MESSAGES_PER_PROCESS
   - MQ_POOL

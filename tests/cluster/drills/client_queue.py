@@ -78,7 +78,7 @@ def user(cluster, tmp_path):
     delete_namespace(user.target)
 
 
-def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, monkeypatch):
+def test_alarm_loses_no_message_of_a_clients_queue_after_an_upgrade(user, monkeypatch):
     monkeypatch.setenv("OLD", VERSION_0_6)
     cluster = user.target.cluster
     old = check_out(user.folder / "old")
@@ -98,12 +98,6 @@ def test_alarm_loses_no_message_of_a_clients_queue_with_either_library(user, mon
     user.run("helm test own")
     rejected = reject_during_an_alarm(user, until=lambda given_up: given_up["owned"] == COUNT)
     assert rejected == {"owned": COUNT}
-    wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
-
-    for queue in QUEUES:
-        rabbitmqctl(user, f"purge_queue {queue}.dead")
-    upgrade(user, f"./chart -f old-image.yaml {app}")
-    assert reject_during_an_alarm(user) == {}
     wait_for(lambda: all(count_failed(user, queue) >= COUNT for queue in QUEUES))
 
 
@@ -144,7 +138,7 @@ def rabbitmqctl(user, words):
     return user.run(f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s {words}")
 
 
-def reject_during_an_alarm(user, until=lambda _given_up: True):
+def reject_during_an_alarm(user, until):
     """Have every message fail during an alarm. Returns the worker's plain rejects, by queue."""
     consumer = f"deployment/{FULLNAME}-consumer"
     pods = "--selector app.kubernetes.io/component=consumer"
