@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Any
@@ -49,6 +50,12 @@ def test_code_files_get_one_syntax_check_for_all_workers(
     done = run_hook(render({"workerDefaults": {"code": {"files": files}}}), tmp_path)
     assert done.returncode == code
     assert done.stderr.startswith("shop/models.py:2: SyntaxError") == bool(code)
+    assert (f"for Python {sysconfig.get_python_version()}," in done.stderr) == bool(code)
+
+
+def test_null_byte_is_reported_as_a_syntax_error(render: Render, tmp_path: Path) -> None:
+    done = run_hook(render({"workerDefaults": {"code": {"files": {"shop.py": "\0"}}}}), tmp_path)
+    assert done.stderr.startswith("shop.py:1: SyntaxError")
 
 
 @pytest.mark.parametrize(

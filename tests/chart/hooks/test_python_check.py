@@ -24,7 +24,7 @@ REFUSAL = (
 
 @pytest.fixture
 def older_python():
-    """Return the oldest Python that a user's image may have."""
+    """Return a Python that is too old for the chart."""
     return Program("python3", "python", "3.11.17").path()
 
 
@@ -82,21 +82,6 @@ def test_hook_refuses_an_older_python_in_one_line(render, older_python):
 
 
 @pytest.mark.needs("packages")
-@pytest.mark.parametrize("program", ["-m admin reconcile", "installer/install.py {} --workers"])
-def test_pod_that_no_hook_has_checked_prints_the_same_line(older_python, tmp_path, program):
-    words = [word.format(tmp_path) for word in program.split()]
-
-    done = run([older_python, "-B", *words], cwd=RUNTIME, check=False)
-
+def test_reconciler_that_no_hook_has_checked_prints_the_same_line(older_python):
+    done = run([older_python, "-B", "-m", "admin", "reconcile"], cwd=RUNTIME, check=False)
     assert (done.returncode, done.stderr) == (1, REFUSAL)
-
-
-@pytest.mark.needs("packages")
-def test_syntax_error_names_the_python_of_the_image(older_python, tmp_path):
-    (tmp_path / "shop.py").write_text("lazy import json\n")
-
-    done = run([older_python, RUNTIME / "installer/check_syntax.py", tmp_path], check=False)
-
-    assert done.returncode == 1
-    assert done.stderr.startswith("shop.py:1: SyntaxError: invalid syntax\n")
-    assert "Python 3.11" in done.stderr

@@ -14,8 +14,6 @@ for file in sorted(folder.rglob("*.py")):
         compile(file.read_bytes(), path, "exec")
     except SyntaxError as error:
         errors.append(f"{path}:{error.lineno or 1}: {type(error).__name__}: {error.msg}")
-    except ValueError as error:
-        errors.append(f"{path}: {error}")
 if errors:
     advice = (
         f"Correct the code for Python {sys.version_info.major}.{sys.version_info.minor}, which the "

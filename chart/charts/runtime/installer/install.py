@@ -1,8 +1,7 @@
 """Installs `workers` and a requirements.txt into a pod's volume. Runs as an init container.
 
-It needs only Python 3.11+ and pip 22.3+, because an image may have an older `workers`. It prints
-one line, and exits with 0 or 1. pip's own variables apply, such as PIP_INDEX_URL; INDEX_USERNAME
-and INDEX_PASSWORD are the index's login.
+It needs only the standard library and pip. It prints one line, and exits with 0 or 1. pip's own
+variables apply, such as PIP_INDEX_URL; INDEX_USERNAME and INDEX_PASSWORD are the index's login.
 """
 
 import argparse
@@ -155,22 +154,11 @@ class Environment:
 
     def install_workers(self) -> None:
         """Install the chart's copy of `workers`, and its dependencies by hash."""
-        if sys.version_info < (3, 15):
-            raise InstallError(
-                f"The image has Python {sysconfig.get_python_version()}, but this chart needs "
-                "Python 3.15. Remove reconciler.image.tag and reconciler.image.digest from your "
-                "values, or choose an image with Python 3.15."
-            )
-
         # Unlike --python, --target starts no second pip process, which would cost about 25 MiB.
         pins = ("--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
         self._pip("workers", "install", "--target", self.packages, *pins)
         with tarfile.open(HERE / "workers.tar.bz2") as archive:
-            for member in archive:
-                if content := archive.extractfile(member):
-                    file = self.packages / member.name
-                    file.parent.mkdir(parents=True, exist_ok=True)
-                    file.write_bytes(content.read())
+            archive.extractall(self.packages, filter="data")
         command = self.folder / "bin" / "workers"
         command.write_text(f"#!{self.python}\n{LAUNCHER}")
         command.chmod(0o755)
