@@ -236,23 +236,23 @@ FILES_CHECKSUM: {{ quote .facts.state.filesChecksum }}
 {{- end -}}
 
 {{/*
-Prints pod values as JSON, with each limit scaled to `percent`, but never below its request.
+Prints pod values as JSON, with each limit cut to its `share`, but never below its request.
 Requests are not scaled, because they may already be at a LimitRange's minimum.
-Usage: dict "componentValues" VALUES "percent" NUMBER
+Usage: dict "componentValues" VALUES "share" FRACTION
 */}}
 {{- define "rabbitmq-workers.guard.scaleLimits" -}}
   {{- $values := deepCopy .componentValues -}}
   {{- $limits := $values.resources.limits | default dict -}}
   {{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
     {{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
-    {{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
-    {{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
+    {{- $share := mulf (include "rabbitmq-workers.amount" $limit) $.share -}}
+    {{- $amount := maxf $share (include "rabbitmq-workers.amount" $request) -}}
 
-    {{- if eq $name "cpu" -}}
-      {{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
-    {{- else -}}
-      {{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
-    {{- end -}}
+    {{- /* Round up to whole millicores, or to whole KiB. */ -}}
+    {{- $unit := eq $name "cpu" | ternary "m" "Ki" -}}
+    {{- $unitSize := include "rabbitmq-workers.amount" (print "1" $unit) -}}
+    {{- $units := divf $amount $unitSize | ceil | int64 -}}
+    {{- $_ := set $limits $name (print $units $unit) -}}
   {{- end -}}
   {{- toJson $values -}}
 {{- end -}}

@@ -75,8 +75,8 @@ template:
       The guard gets 25% of one container's limits and its sidecar 75%, so that a ResourceQuota on limits
       is less likely to block a rollback. Requests aren't split: each container asks for the full amount.
       */}}
-      {{- $guardShare := dict "componentValues" $scope.componentValues "percent" 25 }}
-      {{- $sidecarShare := dict "componentValues" $scope.componentValues "percent" 75 }}
+      {{- $guardShare := dict "componentValues" $scope.componentValues "share" 0.25 }}
+      {{- $sidecarShare := dict "componentValues" $scope.componentValues "share" 0.75 }}
       {{- $values = include "rabbitmq-workers.guard.scaleLimits" $guardShare | fromJson }}
       {{- $sidecar := include "rabbitmq-workers.guard.scaleLimits" $sidecarShare | fromJson }}
       {{- include "rabbitmq-workers.tools.container" (dict "root" .root "componentValues" $sidecar) | nindent 6 }}
