@@ -72,12 +72,8 @@ spec:
                   - |
                     rabbitmq-upgrade await_online_quorum_plus_one -t {{ div .terminationGracePeriodSeconds 2 }}
                     rabbitmq-upgrade drain -t {{ div .terminationGracePeriodSeconds 4 }}
-          {{- with $.facts.resources.broker }}
-          resources:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          securityContext:
-            {{- toYaml .securityContext | nindent 12 }}
+          {{- $values := dict "resources" $.facts.resources.broker "securityContext" .securityContext }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 10 }}
           volumeMounts:
             - name: config
               mountPath: /etc/rabbitmq/conf.d

@@ -77,6 +77,16 @@ The helpers below print sources for the projected volume `secrets`. Each source 
 the program starts even without it, and can say what is missing.
 */}}
 
+{{/* One key of a Secret. Usage: dict "secret" NAME "key" KEY "path" FILE */}}
+{{- define "rabbitmq-workers.reconciler.keySource" }}
+- secret:
+    name: {{ quote .secret }}
+    optional: true
+    items:
+      - key: {{ quote .key }}
+        path: {{ .path }}
+{{- end -}}
+
 {{/* The credentials and CA for an external broker, and the URL that names the workers' virtual host. Usage: root */}}
 {{- define "rabbitmq-workers.reconciler.externalSources" -}}
 {{- with .Values.externalBroker }}
@@ -89,34 +99,20 @@ the program starts even without it, and can say what is missing.
         path: management/{{ $name }}
       {{- end }}
 {{- if and .tls.existingSecret .tls.secretKeys.ca }}
-- secret:
-    name: {{ quote .tls.existingSecret }}
-    optional: true
-    items:
-      - key: {{ quote .tls.secretKeys.ca }}
-        path: ca.crt
+{{- $ca := dict "secret" .tls.existingSecret "key" .tls.secretKeys.ca "path" "ca.crt" }}
+{{- include "rabbitmq-workers.reconciler.keySource" $ca }}
 {{- end }}
 {{- if and .existingSecret (not .url) }}
-- secret:
-    name: {{ quote .existingSecret }}
-    optional: true
-    items:
-      - key: {{ quote .secretKeys.url }}
-        path: workers-url
+{{- $url := dict "secret" .existingSecret "key" .secretKeys.url "path" "workers-url" }}
+{{- include "rabbitmq-workers.reconciler.keySource" $url }}
 {{- end }}
 {{- end }}
 {{- end -}}
 
 {{/* The Erlang cookie. Usage: root */}}
 {{- define "rabbitmq-workers.reconciler.cookieSource" -}}
-{{- with .facts.auth }}
-- secret:
-    name: {{ quote .secret }}
-    optional: true
-    items:
-      - key: {{ quote .keys.erlangCookie }}
-        path: erlang-cookie
-{{- end }}
+  {{- $cookie := dict "secret" .facts.auth.secret "key" .facts.auth.keys.erlangCookie "path" "erlang-cookie" }}
+  {{- include "rabbitmq-workers.reconciler.keySource" $cookie }}
 {{- end -}}
 
 {{/* One user's name and password. Usage: dict "root" $ "role" (a key of `.facts.users`) */}}
@@ -135,12 +131,8 @@ the program starts even without it, and can say what is missing.
 
 {{/* The CA of the release's own broker, if it uses TLS. Usage: root */}}
 {{- define "rabbitmq-workers.reconciler.caSource" -}}
-{{- if and .Values.broker.tls.enabled .facts.tls.keys.ca }}
-- secret:
-    name: {{ quote .facts.tls.server }}
-    optional: true
-    items:
-      - key: {{ quote .facts.tls.keys.ca }}
-        path: ca.crt
-{{- end }}
+  {{- if and .Values.broker.tls.enabled .facts.tls.keys.ca }}
+    {{- $ca := dict "secret" .facts.tls.server "key" .facts.tls.keys.ca "path" "ca.crt" }}
+    {{- include "rabbitmq-workers.reconciler.keySource" $ca }}
+  {{- end }}
 {{- end -}}

@@ -97,15 +97,9 @@ spec:
               {{- $user := dict "root" $ "role" $role }}
               {{- include "rabbitmq-workers.reconciler.credentialsSource" $user | trim | nindent 14 }}
               {{- end }}
-              {{- with .Values.broker.definitions }}
-              {{- if .existingSecret }}
-              - secret:
-                  name: {{ quote .existingSecret }}
-                  optional: true
-                  items:
-                    - key: {{ quote .secretKey }}
-                      path: import.json
-              {{- end }}
+              {{- with .Values.broker.definitions.existingSecret }}
+              {{- $import := dict "secret" . "key" $.Values.broker.definitions.secretKey "path" "import.json" }}
+              {{- include "rabbitmq-workers.reconciler.keySource" $import | trim | nindent 14 }}
               {{- end }}
               {{- end }}
         {{- if $hasTools }}
