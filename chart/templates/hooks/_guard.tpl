@@ -129,14 +129,10 @@ entry counts too, unless it is a plain one, because its queue may be left from a
 Usage: root
 */}}
 {{- define "rabbitmq-workers.guard.mayChangeQueues" -}}
-  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") -}}
-  {{- $liveText := dig "data" "desired.json" "" $state -}}
-
-  {{- if $liveText -}}
-    {{- $live := fromJson $liveText -}}
+  {{- if .facts.liveDesired -}}
     {{- range $section, $entries := pick (fromJson .facts.state.desired) "queues" "exchanges" -}}
       {{- $before := dict -}}
-      {{- range get $live $section -}}
+      {{- range get $.facts.liveDesired $section -}}
         {{- $_ := set $before .name . -}}
       {{- end -}}
 

@@ -38,6 +38,8 @@ state: the reconciler's two input files, `desired` and `release`, and two checks
 - filesChecksum lets a pod verify that the mounted files are those of its own revision.
 - checksum also covers the passwords. So a new password restarts the reconciler, and the await hook
   waits for the new pod. The old pod would read the old password for another minute.
+
+liveDesired: the content of desired.json as it is in the cluster, or an empty map.
 */}}
 {{- define "rabbitmq-workers.facts.state" -}}
   {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
@@ -54,6 +56,9 @@ state: the reconciler's two input files, `desired` and `release`, and two checks
         "release" $release
         "filesChecksum" $filesChecksum
         "checksum" (print (toJson $passwords) $desired $release | sha256sum)) -}}
+
+  {{- $live := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") -}}
+  {{- $_ := set .facts "liveDesired" (dig "data" "desired.json" "{}" $live | fromJson) -}}
 {{- end -}}
 
 {{/*

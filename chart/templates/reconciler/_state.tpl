@@ -154,8 +154,8 @@ Usage: root
   {{- end -}}
 
   {{- $consumedQueues := list -}}
-  {{- range $worker := .facts.workers -}}
-    {{- if and (eq .role "consumer") (include "rabbitmq-workers.worker.alwaysRuns" .) -}}
+  {{- range $worker := .facts.consumerWorkers -}}
+    {{- if include "rabbitmq-workers.worker.alwaysRuns" . -}}
       {{- range .queues -}}
         {{- $consumedQueues = append $consumedQueues (list $worker.vhost .) -}}
       {{- end -}}
@@ -213,13 +213,7 @@ Prints the queues that a producer names and no consumer lists, as a JSON array o
 Usage: root
 */}}
 {{- define "rabbitmq-workers.state.unconsumedQueues" -}}
-  {{- $listed := list -}}
-  {{- range .facts.workers -}}
-    {{- if eq .role "consumer" -}}
-      {{- $listed = concat $listed .queues -}}
-    {{- end -}}
-  {{- end -}}
-
+  {{- $listed := concat (keys .facts.consumers) .facts.customImageQueues -}}
   {{- $queues := list -}}
   {{- range .facts.workers -}}
     {{- if and (eq .role "producer") .queues (not (has .componentValues.queue $listed)) -}}

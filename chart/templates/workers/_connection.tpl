@@ -129,20 +129,3 @@ Usage: dict "worker" SCOPE "name" NAME
     {{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
   {{- end -}}
 {{- end -}}
-
-{{/* Prints the ports in externalBroker.url as a JSON array of strings. Usage: root */}}
-{{- define "rabbitmq-workers.externalPorts" -}}
-  {{- $ports := list -}}
-  {{- with .Values.externalBroker.url -}}
-    {{- $defaultPort := "5672" -}}
-    {{- if hasPrefix "amqps:" . -}}
-      {{- $defaultPort = "5671" -}}
-    {{- end -}}
-
-    {{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
-    {{- range $hosts -}}
-      {{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
-    {{- end -}}
-  {{- end -}}
-  {{- uniq $ports | toJson -}}
-{{- end -}}

@@ -38,6 +38,7 @@
 {{/*
 - frameworkWorkers: the workers that have our library. The others have `framework: none`,
   and run their image's own program.
+- consumerWorkers: the workers with the role consumer, with or without our library.
 - consumers: the framework workers that consume each queue, by queue name.
 - scrapedWorkers: the workers that have a port named metrics.
 - installer: empty unless a worker installs packages at start-up. `component` names one such worker,
@@ -49,6 +50,7 @@
 {{- define "rabbitmq-workers.facts.workerGroups" -}}
   {{- $_ := merge .facts (dict
         "frameworkWorkers" list
+        "consumerWorkers" list
         "consumers" dict
         "scrapedWorkers" list
         "installer" dict
@@ -57,6 +59,9 @@
   {{- range $worker := .facts.workers -}}
     {{- if .hasFramework -}}
       {{- $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) -}}
+    {{- end -}}
+    {{- if eq .role "consumer" -}}
+      {{- $_ := set $.facts "consumerWorkers" (append $.facts.consumerWorkers .) -}}
     {{- end -}}
     {{- if and .hasFramework (eq .role "consumer") -}}
       {{- range .queues -}}
@@ -89,8 +94,8 @@
 {{/* customImageQueues: the queues whose consumers all have `framework: none`. */}}
 {{- define "rabbitmq-workers.facts.customImages" -}}
   {{- $customImageQueues := list -}}
-  {{- range .facts.workers -}}
-    {{- range eq .role "consumer" | ternary .queues list -}}
+  {{- range .facts.consumerWorkers -}}
+    {{- range .queues -}}
       {{- if not (hasKey $.facts.consumers .) -}}
         {{- $customImageQueues = append $customImageQueues . -}}
       {{- end -}}
@@ -101,5 +106,13 @@
 
 {{/* externalPorts: the ports in externalBroker.url, as strings. */}}
 {{- define "rabbitmq-workers.facts.externalPorts" -}}
-  {{- $_ := set .facts "externalPorts" (include "rabbitmq-workers.externalPorts" . | fromJsonArray) -}}
+  {{- $ports := list -}}
+  {{- with .Values.externalBroker.url -}}
+    {{- $defaultPort := hasPrefix "amqps:" . | ternary "5671" "5672" -}}
+    {{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
+    {{- range $hosts -}}
+      {{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := set .facts "externalPorts" (uniq $ports) -}}
 {{- end -}}

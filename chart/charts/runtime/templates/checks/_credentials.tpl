@@ -89,8 +89,7 @@ provides now. A missing Secret doesn't count, so that a mistyped name can be rem
   {{- $generated := include "rabbitmq-workers.generatedCredentials" . | fromJsonArray }}
   {{- $replaced := dict }}
 
-  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
-  {{- range (dig "data" "desired.json" "{}" $state | fromJson).users }}
+  {{- range .facts.liveDesired.users }}
     {{- $path := eq .role "administrator" | ternary "broker.auth" .path }}
     {{- $isGenerated := has (print $path ".existingSecret") $generated }}
     {{- if and $isGenerated (ne .secret (get $.facts.users .role).credentials.secret) }}

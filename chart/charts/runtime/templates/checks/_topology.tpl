@@ -133,8 +133,7 @@ Reports an upgrade that drops a value with bindings, which the reconciler would 
 are those of `_keep_unstated_bindings` in admin/topology/claims.py.
 */}}
 {{- define "rabbitmq-workers.checks.forgottenBindings" -}}
-  {{- $state := lookup "v1" "ConfigMap" .Release.Namespace (print .facts.fullname "-reconciler-state") }}
-  {{- $live := (dig "data" "desired.json" "{}" $state | fromJson).bindings | default list }}
+  {{- $live := .facts.liveDesired.bindings | default list }}
   {{- $desired := fromJson .facts.state.desired }}
 
   {{- /* A route is a binding without its app's mark. */}}

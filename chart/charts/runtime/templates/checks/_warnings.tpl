@@ -117,8 +117,8 @@ don't do what they seem to.
 {{/* Warns when a message would be redelivered forever, or dropped. */}}
 {{- define "rabbitmq-workers.warnings.queues" -}}
   {{- $priorities := include "rabbitmq-workers.queue.quorumPriorities" . | int -}}
-  {{- range $worker := .facts.workers -}}
-    {{- range $queue := eq .role "consumer" | ternary .queues list -}}
+  {{- range $worker := .facts.consumerWorkers -}}
+    {{- range $queue := .queues -}}
       {{- $highest := dig $queue "arguments" "x-max-priority" 0 $.facts.queues | int }}
       {{- $needsClassic := ge $highest ($priorities | default 32) }}
       {{- if and (eq (dig $queue "type" "" $.facts.queues) "classic") (not $needsClassic) }}
@@ -287,13 +287,6 @@ Warns about settings of `consumer` that were probably meant for the consumers th
 as after `workers values --per-queue`.
 */}}
 {{- define "rabbitmq-workers.warnings.consumerThatIsOff" -}}
-  {{- $consumers := list }}
-  {{- range .facts.workers }}
-    {{- if eq .role "consumer" }}
-      {{- $consumers = append $consumers .path }}
-    {{- end }}
-  {{- end }}
-
   {{- /* `handler` and `queues` make no sense for another worker. */}}
   {{- $ignored := list }}
   {{- range $key, $value := omit .Values.consumer "enabled" "handler" "queues" }}
@@ -304,8 +297,10 @@ as after `workers values --per-queue`.
     {{- end }}
   {{- end }}
 
-  {{- if and $ignored $consumers (not (has "consumer" $consumers)) }}
-    WARNING: consumer is off, and {{ first $consumers }} doesn't inherit {{ join ", " $ignored }}. If
+  {{- /* If `consumer` is on, it comes first. */}}
+  {{- $first := first .facts.consumerWorkers }}
+  {{- if and $ignored $first (ne $first.path "consumer") }}
+    WARNING: consumer is off, and {{ $first.path }} doesn't inherit {{ join ", " $ignored }}. If
       other workers need such a value, set it under workerDefaults or workers.NAME instead.
   {{- end }}
 {{- end -}}
