@@ -3,10 +3,12 @@
 import os
 import shutil
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from chartproof.errors import ChartproofError
+from devcluster import up
 from devcluster.engine import Image
 from devcluster.engines import images, oci
 from devcluster.engines.choose import ENGINES
@@ -17,7 +19,6 @@ from devcluster.engines.images import (
     extend_worker_image,
 )
 from devcluster.progress import Progress
-from devcluster.up import _worker_image
 from tests.devcluster.standins import StandIns
 
 
@@ -124,9 +125,12 @@ def test_only_the_node_engine_avoids_a_running_docker_to_build(
     monkeypatch.setattr(images, "python_image", lambda: python)
     docker.install("buildah")
     docker.answer({"docker build": (1, "stop"), "buildah build": (1, "stop")})
+    chosen = Mock(spec=ENGINES[engine])
+    monkeypatch.setattr(up, "choose", lambda _: chosen)
+    monkeypatch.setattr(up, "download_clients", Mock())
 
     with pytest.raises(ChartproofError, match=f"^{builder} build "):
-        _worker_image(ENGINES[engine](1), None, progress)
+        up.up(up.Request(engine=engine), progress)
 
 
 def test_build_gets_only_proxy_and_index_variables(

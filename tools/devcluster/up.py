@@ -3,7 +3,7 @@
 import os
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -21,6 +21,7 @@ from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE, REPOSITORY
 from devcluster.engine import Cluster, Image, cluster_name, requested_version
 from devcluster.engines.choose import PROCESSES, Engine, NoClusterError, candidates, choose
 from devcluster.engines.context import ContextEngine
+from devcluster.engines.docker import DockerEngine
 from devcluster.engines.images import (
     Builder,
     build_worker_image,
@@ -98,9 +99,6 @@ def up(request: Request, progress: Progress) -> Outcome:
         if request.context or request.engine:
             raise
         return _up_as_processes(release, request, str(error), progress)
-
-    if request.build and isinstance(engine, ContextEngine):
-        raise InputError("--build: the context engine can't load images; use k3d, kind or node")
     return _up_on_cluster(engine, release, request, progress)
 
 
@@ -119,22 +117,23 @@ def _refuse_own_images(values: Mapping[str, Any]) -> None:
 def _up_on_cluster(
     engine: Engine, release: Release, request: Request, progress: Progress
 ) -> Outcome:
-    values = release.values
     version = requested_version() or DEFAULT_KUBERNETES
-    if isinstance(engine, NodeEngine):
-        version = cluster_version(cluster_layout())
-
-    if isinstance(engine, ContextEngine):  # The user's cluster pulls its own images.
-        download_clients(version, progress)
-        cluster = engine.connect()
-    else:
-        cluster, worker = in_parallel(
-            partial(_start_cluster, engine, release, version, progress),
-            partial(_worker_image, engine, request.build, progress),
-        )
-        with progress.step("load the worker image"):
-            cluster.load([worker])
-        values = merge(values, image_values(worker))
+    image: Mapping[str, Any] = {}
+    caveats = []
+    match engine:
+        case ContextEngine() if request.build:
+            raise InputError("--build: the context engine can't load images; use k3d, kind or node")
+        case ContextEngine():  # The user's cluster pulls its own images.
+            download_clients(version, progress)
+            cluster = engine.connect()
+        case NodeEngine():  # It must work without a registry, even on a machine with Docker.
+            version = cluster_version(cluster_layout())
+            start = partial(_start_with_stand_ins, engine, release)
+            cluster, image = _start_and_build(start, "buildah", version, request, progress)
+            if release.of_kind("NetworkPolicy"):
+                caveats.append("This cluster doesn't enforce NetworkPolicies.")
+        case DockerEngine():
+            cluster, image = _start_and_build(engine.start, "docker", version, request, progress)
 
     _check_version(cluster)
     target = Target(cluster, request.namespace, request.release)
@@ -143,12 +142,9 @@ def _up_on_cluster(
 
     # Start the ledger first, so that it also covers the rollout.
     with auditing(target) as ledger:
-        install(target, values, progress)
+        install(target, merge(release.values, image), progress)
         run_tests(target, progress)
-        result = [check_messages(release, ledger, progress)]
-
-    if isinstance(engine, NodeEngine) and release.of_kind("NetworkPolicy"):
-        result.append("This cluster doesn't enforce NetworkPolicies.")
+        result = [check_messages(release, ledger, progress), *caveats]
 
     kubectl_arguments = ["get", "pods"]
     if consumers := workloads(release, "run"):
@@ -162,12 +158,33 @@ def _up_on_cluster(
     return Outcome(result, commands)
 
 
-def _start_cluster(engine: Engine, release: Release, version: str, progress: Progress) -> Cluster:
-    """Return a running cluster that has, or can pull, every image but the worker's."""
-    download_clients(version, progress)
-    if not isinstance(engine, NodeEngine):
-        return engine.start(progress)
+def _start_and_build(
+    start: Callable[[Progress], Cluster],
+    builder: Builder,
+    version: str,
+    request: Request,
+    progress: Progress,
+) -> tuple[Cluster, Mapping[str, Any]]:
+    """Start a cluster while the worker image is built. Return it, and the values for that image."""
 
+    def start_cluster() -> Cluster:
+        download_clients(version, progress)
+        return start(progress)
+
+    def build_image() -> Image:
+        image = build_worker_image(progress, builder=builder)
+        if request.build:
+            return extend_worker_image(image, request.build, progress, builder)
+        return image
+
+    cluster, worker = in_parallel(start_cluster, build_image)
+    with progress.step("load the worker image"):
+        cluster.load([worker])
+    return cluster, image_values(worker)
+
+
+def _start_with_stand_ins(engine: NodeEngine, release: Release, progress: Progress) -> Cluster:
+    """Return a running cluster that has every image but the worker's."""
     cluster, images = in_parallel(
         partial(engine.start, progress),
         partial(engine.stand_in_images, image_references(release), progress),
@@ -185,13 +202,6 @@ def _check_version(cluster: Cluster) -> None:
             f"KUBERNETES_VERSION: found {requested}, but the cluster has {running}; "
             "unset it, or remove the cluster first"
         )
-
-
-def _worker_image(engine: Engine, build: Path | None, progress: Progress) -> Image:
-    # The node engine must work without a registry, even on a machine with Docker.
-    builder: Builder = "buildah" if isinstance(engine, NodeEngine) else "docker"
-    image = build_worker_image(progress, builder=builder)
-    return extend_worker_image(image, build, progress, builder) if build else image
 
 
 def _up_as_processes(release: Release, request: Request, why: str, progress: Progress) -> Outcome:

@@ -8,7 +8,6 @@ import yaml
 from chartproof import yamlio
 from chartproof.errors import ChartproofError, InputError, did_you_mean
 from devcluster.engine import Cluster, Problem
-from devcluster.progress import Progress
 from devcluster.release.watch import connect
 
 
@@ -31,11 +30,6 @@ class ContextEngine:
     def running(self) -> bool:
         """Return whether the cluster responds."""
         return self.problem() is None
-
-    def start(self, progress: Progress) -> Cluster:
-        """Return the cluster; there is nothing to start."""
-        del progress
-        return self.connect()
 
     def connect(self) -> Cluster:
         """Return the cluster."""
