@@ -4,7 +4,6 @@ import hashlib
 import os
 import re
 from collections.abc import Iterator, Sequence
-from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path
 from typing import Any, Literal
@@ -121,25 +120,16 @@ def _included(context: Path) -> Iterator[Path]:
     """Yield the files that .dockerignore lets through. The last matching rule wins."""
     ignore = context / ".dockerignore"
     lines = map(str.strip, ignore.read_text().splitlines()) if ignore.is_file() else ()
-    rules = [(Path(line.lstrip("!/")).parts, line.startswith("!")) for line in lines]
+    rules = [(Path(line.lstrip("!/")), line.startswith("!")) for line in lines]
 
     for file in sorted(filter(Path.is_file, context.rglob("*"))):
-        path = file.relative_to(context).parts
+        path = file.relative_to(context)
         is_included = True
         for pattern, is_exception in rules:
-            if pattern and _matches(pattern, path):
+            if pattern.parts and any(each.full_match(pattern) for each in (path, *path.parents)):
                 is_included = is_exception
         if is_included:
             yield file
-
-
-def _matches(pattern: Sequence[str], path: Sequence[str]) -> bool:
-    """Return whether a pattern matches a path or one of its parents."""
-    if not pattern or not path:
-        return not pattern
-    if pattern[0] == "**":
-        return _matches(pattern[1:], path) or _matches(pattern, path[1:])
-    return fnmatchcase(path[0], pattern[0]) and _matches(pattern[1:], path[1:])
 
 
 def build_arguments() -> list[str]:
