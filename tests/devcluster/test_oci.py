@@ -16,7 +16,7 @@ from devcluster.engines.oci import Entry, layer, manifest_digest, write_archive
 def archive(tmp_path: Path) -> Path:
     """Provide an image of two layers."""
     base = layer(tmp_path / "base.tar", [Entry("etc/motd", b"hello\n", mode=0o644)])
-    top = layer(tmp_path / "top.tar", [Entry("data", owner=999), Entry("link", link="/data")])
+    top = layer(tmp_path / "top.tar", [Entry("data", owner=999)])
     target = tmp_path / "image.tar"
     write_archive(target, "localhost/thing:1", [base, top], {"Cmd": ["run"]})
     return target
@@ -49,14 +49,13 @@ def test_archive_index_leads_to_every_blob_by_its_digest(archive: Path) -> None:
     ]["diff_ids"]
 
 
-def test_a_layer_keeps_owners_modes_and_links(tmp_path: Path) -> None:
-    entries = [Entry("data", owner=999, mode=0o700), Entry("link", link="/data"), Entry("f", b"x")]
+def test_a_layer_keeps_owners_and_modes(tmp_path: Path) -> None:
+    entries = [Entry("data", owner=999, mode=0o700), Entry("f", b"x")]
 
     with tarfile.open(layer(tmp_path / "layer.tar", entries)) as tar:
-        folder, link, file = tar.getmembers()
+        folder, file = tar.getmembers()
 
     assert (folder.isdir(), folder.uid, folder.gid, folder.mode) == (True, 999, 999, 0o700)
-    assert (link.issym(), link.linkname) == (True, "/data")
     assert (file.isfile(), file.size) == (True, 1)
 
 

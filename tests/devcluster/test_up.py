@@ -23,7 +23,7 @@ from devcluster.release.ledger import Ledger
 from devcluster.release.logs import Line
 from devcluster.release.messages import check_messages
 from devcluster.status import Status, table
-from devcluster.up import Request, make_command, up
+from devcluster.up import Request, down_command, up
 from tests.devcluster.conftest import printed
 from tests.support.default_images import default_image
 
@@ -124,17 +124,17 @@ def test_watch_ends_at_300_messages_but_lasts_10_to_30_seconds(
     assert result.startswith(f"Messages: {expected} confirmed")
 
 
-def test_make_command_has_only_the_options_that_differ_from_the_defaults(
+def test_down_command_has_only_the_options_that_differ_from_the_defaults(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.delenv("DEVCLUSTER_NAME", raising=False)
     monkeypatch.delenv("DEVCLUSTER_CACHE", raising=False)
-    assert make_command("down", Request()) == "make down"
+    assert down_command(Request()) == "make down"
     monkeypatch.setenv("DEVCLUSTER_NAME", "second")
-    assert make_command("down", Request(release="blue", namespace="shop", context="work")) == (
+    assert down_command(Request(release="blue", namespace="shop", context="work")) == (
         "make down DEVCLUSTER_NAME=second ARGS='--context work --release blue --namespace shop'"
     )
-    assert make_command("down", Request(release="blue")) == "make down DEVCLUSTER_NAME=second"
+    assert down_command(Request(release="blue")) == "make down DEVCLUSTER_NAME=second"
 
 
 def test_a_status_is_good_only_if_every_pod_is_ready() -> None:

@@ -4,7 +4,7 @@ import os
 import re
 import sys
 from collections.abc import Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass
 
 from rich.table import Table
@@ -55,10 +55,8 @@ def messages_queued(watch: Watch) -> int | None:
     counts = []
     for pod in watch.pods(f"{COMPONENT}=broker"):
         if not is_hook(pod) and pod_status(pod).ready:
-            try:
+            with suppress(*API_ERRORS):
                 counts += QUEUED.findall(watch.get_from(pod, METRICS_PORT, "metrics"))
-            except API_ERRORS:
-                continue
     return sum(map(int, counts)) if counts else None
 
 

@@ -153,7 +153,7 @@ def _up_on_cluster(
         f'export PATH="$PWD/{os.path.relpath(clients)}:$PATH"',
         shlex.join(["kubectl", *kubectl_arguments]),
         shlex.join(["helm", "status", request.release]),
-        make_command("down", request),
+        down_command(request),
     ]
     return Outcome(result, commands)
 
@@ -219,8 +219,8 @@ def _up_as_processes(release: Release, request: Request, why: str, progress: Pro
     return Outcome([messages, "", stopped, no_cluster], [f"tail -n 3 {logs}/*.log"])
 
 
-def make_command(target: str, request: Request) -> str:
-    """Return a `make` command with the variables and options that select this release."""
+def down_command(request: Request) -> str:
+    """Return `make down` with the variables and options that select this release."""
     options = []
     if request.context:
         options += ["--context", request.context]
@@ -228,14 +228,13 @@ def make_command(target: str, request: Request) -> str:
         options += ["--engine", request.engine]
 
     # Given --release or --namespace, `down` removes only the release, not the local cluster.
-    names_release = target != "down" or request.context
-    if names_release and request.release != DEFAULT_RELEASE:
+    if request.context and request.release != DEFAULT_RELEASE:
         options += ["--release", request.release]
-    if names_release and request.namespace != DEFAULT_NAMESPACE:
+    if request.context and request.namespace != DEFAULT_NAMESPACE:
         options += ["--namespace", request.namespace]
 
     variables = filter(os.environ.get, ("DEVCLUSTER_NAME", "DEVCLUSTER_CACHE"))
-    words = ["make", target, *(f"{name}={shlex.quote(os.environ[name])}" for name in variables)]
+    words = ["make", "down", *(f"{name}={shlex.quote(os.environ[name])}" for name in variables)]
     if options:
         words.append(f"ARGS={shlex.quote(shlex.join(options))}")
     return " ".join(words)

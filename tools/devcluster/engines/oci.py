@@ -19,11 +19,10 @@ MEDIA = "application/vnd.oci.image"
 
 @dataclass(frozen=True)
 class Entry:
-    """A layer entry: a file if it has `content`, a symlink if it has `link`, else a folder."""
+    """A layer entry: a file if it has `content`, or else a folder."""
 
     path: str
     content: bytes | None = None
-    link: str | None = None
     mode: int = 0o755
     owner: int = 0
 
@@ -31,9 +30,7 @@ class Entry:
         """Return the tar header. Its time is 0, to keep layers reproducible."""
         header = tarfile.TarInfo(self.path)
         header.mode, header.uid, header.gid = self.mode, self.owner, self.owner
-        if self.link is not None:
-            header.type, header.linkname = tarfile.SYMTYPE, self.link
-        elif self.content is None:
+        if self.content is None:
             header.type = tarfile.DIRTYPE
         else:
             header.size = len(self.content)

@@ -61,7 +61,12 @@ class Root:
         root.mkdir(parents=True)
         # After a failure this folder stays, so that the next run downloads only the rest.
         downloads = root.with_name(f"apt-{self.target.name}")
-        for package in _download(downloads, self.suite, self.packages):
+        options = _open_suite(downloads, self.suite)
+        run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
+        # This downloads all dependencies, even those that are installed on this machine.
+        _fetch(*options, "--yes", "--download-only", "install", *self.packages)
+
+        for package in sorted((downloads / "cache/archives").glob("*.deb")):
             run(["dpkg-deb", "--extract", package, root])
         remove(downloads)
 
@@ -87,14 +92,6 @@ def unpack(suite: str, package: str) -> Path:
             run(["dpkg-deb", "--extract", *work.glob("*.deb"), folder])
 
     return once(cache_dir() / "debian" / f"{package}-{suite}", make)
-
-
-def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
-    """Download packages and all their dependencies, even those installed on this machine."""
-    options = _open_suite(work, suite)
-    run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
-    _fetch(*options, "--yes", "--download-only", "install", *packages)
-    return sorted((work / "cache/archives").glob("*.deb"))
 
 
 def _open_suite(work: Path, suite: str) -> list[str]:

@@ -1,5 +1,6 @@
 """A node's control groups, on cgroup v1 or v2."""
 
+from contextlib import suppress
 from pathlib import Path
 
 from devcluster.engines.node.layout import NodeLayout
@@ -63,8 +64,6 @@ def _delegate_controllers(group: Path) -> None:
         leaf = group / "init"
         leaf.mkdir(exist_ok=True)
         for pid in (group / "cgroup.procs").read_text().split():
-            try:
+            with suppress(ProcessLookupError):  # already exited
                 (leaf / "cgroup.procs").write_text(pid)
-            except ProcessLookupError:  # already exited
-                continue
         (group / "cgroup.subtree_control").write_text(enable)

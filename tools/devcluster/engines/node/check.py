@@ -27,9 +27,7 @@ def machine_problem() -> Problem | None:
     """Return the first reason why this machine can't run nodes, or None."""
     if sys.platform != "linux":
         return Problem(f"needs Linux, this is {sys.platform}", "install or start Docker")
-    if problem := packages_problem():
-        return problem
-    if problem := namespaces_problem():
+    if problem := packages_problem() or namespaces_problem():
         return problem
 
     folder = cache_dir()

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
@@ -26,9 +27,7 @@ class NodeCluster(Cluster):
     def load(self, images: Sequence[Image]) -> None:
         """Import images into every node that lacks them or has a different digest."""
         with ThreadPoolExecutor() as pool:
-            jobs = [pool.submit(_load, node, images) for node in self.running_nodes()]
-        for job in jobs:
-            job.result()
+            list(pool.map(partial(_load, images=images), self.running_nodes()))
 
     def running_nodes(self) -> list[NodeLayout]:
         """Return the nodes that run."""
