@@ -72,8 +72,8 @@ def _is_managed(entry: Body, previous: Body | None, found: Body, owner: str) -> 
 
 
 def _finding(key: Key, name: str, actual: object, wanted: object) -> Finding:
-    message = f"its {name} is {_format(actual)} and can't change."
-    message += f" The new values say {_format(wanted)}"
+    message = f"its {name} is {format_setting(actual)} and can't change."
+    message += f" The new values say {format_setting(wanted)}"
     if key.kind == "exchange":
         step = "Undo that change, or use an exchange with a new name."
         return Finding("error", REFUSED, str(key), message, step)
@@ -82,5 +82,6 @@ def _finding(key: Key, name: str, actual: object, wanted: object) -> Finding:
     return Finding("error", REFUSED, str(key), message, step, REPLACE_QUEUE)
 
 
-def _format(value: object) -> str:
+def format_setting(value: object) -> str:
+    """Format a setting's value for a message."""
     return "unset" if value is None else json.dumps(value)

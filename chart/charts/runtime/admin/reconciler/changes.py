@@ -11,13 +11,6 @@ from admin.topology.notes import delete_note, write_note
 from admin.topology.plan import Change, changed_fields
 from admin.topology.policies import stored_names
 
-COLLECTIONS = {
-    "vhost": "vhosts",
-    "exchange": "exchanges",
-    "queue": "queues",
-    "user": "users",
-    "permission": "permissions",
-}
 OMITTED_FIELDS = ("name", "vhost", "role")
 
 
@@ -149,7 +142,7 @@ def _unbind(api: Management, key: Key, binding: Body) -> None:
 
 
 def _path(key: Key) -> str:
-    return path(COLLECTIONS[key.kind], *filter(None, [key.vhost, key.name]))
+    return path(f"{key.kind}s", *filter(None, [key.vhost, key.name]))
 
 
 def _bindings_path(binding: Body) -> str:

@@ -70,9 +70,29 @@ def read_brokers(settings: Settings, release: Release) -> list[Broker]:
 def _ask(settings: Settings, release: Release, number: int) -> Broker:
     pod, host = f"{release.broker}-{number}", release.hosts[number]
     try:
-        return _read_broker(settings, release, pod, host)
+        with closing(log_in(settings, settings.logins(), host)) as api:
+            overview = api.get("overview")
+            nodes = read_nodes(api)
     except (UnreachableError, ApiError, LoginError) as error:
         return Broker(pod, host, str(error), refuses_login=isinstance(error, LoginError))
+
+    (this_node,) = (node for node in nodes if node.name == overview["node"])
+    alarms, missing_plugins = None, []
+    if this_node.applications:  # Empty without statistics.
+        alarms = list(this_node.alarms)
+        missing_plugins = [name for name in release.plugins if name not in this_node.applications]
+
+    return Broker(
+        pod,
+        host,
+        version=overview["rabbitmq_version"],
+        members=sorted(node.name for node in nodes),
+        members_down=[node.name for node in nodes if not node.running],
+        alarms=alarms,
+        certificate_days=_days_left(api),
+        missing_plugins=missing_plugins,
+        open_ports=[port for port in release.closed_ports if _is_open(host, port)],
+    )
 
 
 def _ask_external(settings: Settings, release: Release) -> Broker:
@@ -101,30 +121,6 @@ def _days_left(api: Management) -> int | None:
     if api.certificate_expiry is None:
         return None
     return int((api.certificate_expiry - time()) // DAY_SECONDS)
-
-
-def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> Broker:
-    with closing(log_in(settings, settings.logins(), host)) as api:
-        overview = api.get("overview")
-        nodes = read_nodes(api)
-
-    (this_node,) = (node for node in nodes if node.name == overview["node"])
-    alarms, missing_plugins = None, []
-    if this_node.applications:  # Empty without statistics.
-        alarms = list(this_node.alarms)
-        missing_plugins = [name for name in release.plugins if name not in this_node.applications]
-
-    return Broker(
-        pod,
-        host,
-        version=overview["rabbitmq_version"],
-        members=sorted(node.name for node in nodes),
-        members_down=[node.name for node in nodes if not node.running],
-        alarms=alarms,
-        certificate_days=_days_left(api),
-        missing_plugins=missing_plugins,
-        open_ports=[port for port in release.closed_ports if _is_open(host, port)],
-    )
 
 
 def _is_open(host: str, port: int) -> bool:

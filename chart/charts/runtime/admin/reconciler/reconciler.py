@@ -9,7 +9,7 @@ from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
 from admin.common import dead_letters
 from admin.common.definitions import IMPORT_ROLE, Body, Key, index, of_kind
-from admin.common.errors import AdminError, ApiError, InputError, UnreachableError
+from admin.common.errors import ApiError, InputError, UnreachableError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
 from admin.common.management import Management, list_path, log_in, path
@@ -68,13 +68,9 @@ class Reconciler:
         """
         release = self.settings.release()
         if release.is_external:
-            try:
-                with closing(connect(self.settings, release)) as api:
-                    desired = read_desired(self.settings, release, api.version())
-                    return self._run_pass(api, desired, release, nodes=[])
-            except AdminError:
-                self.queues = []  # Old counts would pass for current ones.
-                raise
+            with closing(connect(self.settings, release)) as api:
+                desired = read_desired(self.settings, release, api.version())
+                return self._run_pass(api, desired, release, nodes=[])
 
         desired = read_desired(self.settings, release)
         with closing(self._log_in()) as api:

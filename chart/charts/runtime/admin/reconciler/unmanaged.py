@@ -14,6 +14,7 @@ from admin.common.findings import (
     Finding,
     list_briefly,
 )
+from admin.common.fixed_settings import format_setting
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
@@ -119,9 +120,8 @@ def _describe_contents(key: Key, contents: Counts) -> str:
 
 def _difference_finding(difference: Difference, release: Release) -> Finding:
     key, setting, actual, desired = difference
-    message = (
-        f"its {setting} is {_format(actual)} and can't change; the values say {_format(desired)}"
-    )
+    message = f"its {setting} is {format_setting(actual)} and can't change;"
+    message += f" the values say {format_setting(desired)}"
 
     if key.kind == "exchange":
         step = (
@@ -147,7 +147,7 @@ def _edit_finding(edit: Edit, release: Release) -> Finding:
     key, kept, wanted = edit
     found = kept["definition"]
     details = [
-        f"{name} is {_format(found.get(name))}, not {_format(wanted.get(name))}"
+        f"{name} is {format_setting(found.get(name))}, not {format_setting(wanted.get(name))}"
         for name in sorted({*found, *wanted})
         if found.get(name) != wanted.get(name)
     ]
@@ -159,10 +159,6 @@ def _edit_finding(edit: Edit, release: Release) -> Finding:
     command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
     step = f"Put the change into the values. To undo it, which may drop messages: {command}"
     return Finding("warning", EDITED, str(key), message, step)
-
-
-def _format(value: object) -> str:
-    return "unset" if value is None else json.dumps(value)
 
 
 def delete_command(queues: list[Key], release: Release) -> str:
