@@ -52,7 +52,7 @@ the same way.
   {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "workerDefaults.packageIndex"
-        "secret" $index.existingSecret
+        "values" $index
         "needed" (list "username" "password")) }}
 
   {{- if and .facts.installer .Values.networkPolicy.enabled (not .Values.networkPolicy.egress.workers) }}

@@ -45,9 +45,8 @@ password and permissions.
     {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $
           "path" "broker.auth"
-          "secret" .
-          "generated" $.facts.broker
           "values" $auth
+          "generated" $.facts.broker
           "needed" $needed) }}
 
     {{- range $key := pick $auth.secretKeys "username" "scalerUsername" }}
@@ -66,19 +65,16 @@ password and permissions.
     {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $
           "path" (print "users." $name)
-          "secret" .existingSecret
+          "values" (dict "existingSecret" .existingSecret "secretKeys" $keys)
           "generated" (printf "%s-user-%s" $.facts.broker $name)
-          "values" (dict "secretKeys" $keys)
           "needed" (list "password")) }}
   {{- end }}
 
-  {{- with .Values.broker.definitions }}
-    {{- include "rabbitmq-workers.checks.existingSecret" (dict
-          "root" $
-          "path" "broker.definitions"
-          "secret" .existingSecret
-          "needed" (list .secretKey)) }}
-  {{- end }}
+  {{- include "rabbitmq-workers.checks.existingSecret" (dict
+        "root" .
+        "path" "broker.definitions"
+        "values" .Values.broker.definitions
+        "needed" (list .Values.broker.definitions.secretKey)) }}
 {{- end -}}
 
 {{/*
@@ -163,21 +159,22 @@ provides now. A missing Secret doesn't count, so that a mistyped name can be rem
 {{/*
 Reports an existing Secret that Helm would delete, or that lacks keys, since pods would hang waiting
 for it. Needs access to the cluster. `generated` names the Secret that the chart stops generating
-once this value is set. If `values` is given, its `secretKeys` translates each of KEYS to the key's
+once this value is set. If the values have `secretKeys`, that translates each of KEYS to the key's
 name in the Secret.
-Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
-            ["generated" NAME] ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
+Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "needed" KEYS
+            ["generated" NAME] ["field" "existingClientSecret"]
 */}}
 {{- define "rabbitmq-workers.checks.existingSecret" -}}
-  {{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
-    {{- $valuePath := printf "%s.%s" $.path ($.field | default "existingSecret") }}
+  {{- $field := .field | default "existingSecret" }}
+  {{- $secret := get .values $field }}
+  {{- with and $secret (lookup "v1" "Secret" .root.Release.Namespace $secret) }}
     {{- $annotations := .metadata.annotations | default dict }}
     {{- $isInRelease := eq (get $annotations "meta.helm.sh/release-name") $.root.Release.Name }}
     {{- $isKept := eq (get $annotations "helm.sh/resource-policy") "keep" }}
     {{- /* A Secret from extraObjects or from a parent chart is in the release too, but lacks our label. */}}
     {{- $isOurs := dig "labels" "app.kubernetes.io/name" "" .metadata | eq (include "rabbitmq-workers.name" $.root) }}
-    {{- if and (eq $.secret (get $ "generated")) $isInRelease $isOurs (not $isKept) }}
-      - {{ $valuePath }} is {{ $.secret }}, the Secret that the chart generated, which Helm would
+    {{- if and (eq $secret (get $ "generated")) $isInRelease $isOurs (not $isKept) }}
+      - {{ $.path }}.{{ $field }} is {{ $secret }}, the Secret that the chart generated, which Helm would
         now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
     {{- end }}
 
@@ -196,7 +193,7 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS
     {{- range $key := $.needed }}
       {{- $name := dig $key $key $names }}
       {{- if and $name (not (hasKey $present $name)) }}
-        - {{ $valuePath }} is {{ $.secret }}, which has no key {{ $name }}: add it
+        - {{ $.path }}.{{ $field }} is {{ $secret }}, which has no key {{ $name }}: add it
         {{- if regexMatch "Password|Cookie" $key -}}
           , with 32 random letters and digits
         {{- end }}
@@ -281,7 +278,7 @@ new or restarted broker that has another cookie.
   {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .root
         "path" .path
-        "secret" .componentValues.existingSecret
+        "values" .componentValues
         "generated" (include "rabbitmq-workers.componentName" .)
         "needed" (empty $mayHaveOtherUrl | ternary (list "MQ_URL") list)) }}
 {{- end -}}

@@ -49,13 +49,11 @@ print the password.
   {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker"
-        "secret" $external.existingSecret
         "values" $external
         "needed" (list $key)) }}
   {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker.tls"
-        "secret" $external.tls.existingSecret
         "values" $external.tls
         "needed" (list "ca" "certificate" "key")) }}
 
@@ -123,7 +121,6 @@ create users or set policies that could match other releases' queues.
   {{- include "rabbitmq-workers.checks.existingSecret" (dict
         "root" .
         "path" "externalBroker.management"
-        "secret" $external.management.existingSecret
         "values" $external.management
         "needed" $needed) }}
 

@@ -116,7 +116,7 @@ Usage: SCOPE
     {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" $.root
           "path" (print "users." $.user)
-          "secret" .
+          "values" (dict "existingSecret" .)
           "needed" (list "connection_string")) }}
 
     {{- range $.root.facts.workers }}

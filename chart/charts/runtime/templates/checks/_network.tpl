@@ -29,17 +29,15 @@
     {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" .
           "path" "broker.tls"
-          "secret" $tls.existingSecret
-          "generated" (print .facts.broker "-tls")
           "values" $tls
+          "generated" (print .facts.broker "-tls")
           "needed" (list "certificate" "key" "ca")) }}
     {{- include "rabbitmq-workers.checks.existingSecret" (dict
           "root" .
           "path" "broker.tls"
           "field" "existingClientSecret"
-          "secret" $tls.existingClientSecret
-          "generated" (print .facts.broker "-client-tls")
           "values" $tls
+          "generated" (print .facts.broker "-client-tls")
           "needed" (list "certificate" "key")) }}
 
     {{- range $key := list "verifyClients" "interNode" }}
