@@ -25,11 +25,11 @@ OLD_PYTHON = Program("python3", "python", "3.13.16")
 """The Python in the images of 0.5.0 and 0.6.0."""
 
 
-def old_python_image(old: Path, *requirements: str) -> Image:
+def old_python_image(old: Path) -> Image:
     """Return a stand-in for the default Python image of the release in the folder `old`."""
     reference = default_image("python", old / "chart")
     python = OLD_PYTHON if OLD_PYTHON.version in reference else PYTHON
-    return offline_python_image(reference, requirements, python, old / "chart")
+    return offline_python_image(reference, (), python, old / "chart")
 
 
 def old_default_images(old: Path) -> list[Image]:

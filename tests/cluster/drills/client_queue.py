@@ -13,6 +13,7 @@ from tests.cluster.support.own_images import FULLNAME, administrator_login, port
 from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
 from tests.support.old_release import (
+    FORMAT_2,
     check_out,
     old_default_images,
     old_worker_image,
@@ -21,7 +22,6 @@ from tests.support.old_release import (
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "packages", "node-engine")
 
-VERSION_0_6 = "678c8d9d"
 APP = """
 import logging
 
@@ -78,10 +78,9 @@ def user(cluster, tmp_path):
     delete_namespace(user.target)
 
 
-def test_alarm_loses_no_message_of_a_clients_queue_after_an_upgrade(user, monkeypatch):
-    monkeypatch.setenv("OLD", VERSION_0_6)
+def test_alarm_loses_no_message_of_a_clients_queue_after_an_upgrade(user):
     cluster = user.target.cluster
-    old = check_out(user.folder / "old")
+    old = check_out(user.folder / "old", FORMAT_2)
     old_image = old_worker_image(old)
     cluster.load([*old_default_images(old), old_image])
     (user.folder / "old-image.yaml").write_text(yaml.safe_dump(image_values(old_image)))

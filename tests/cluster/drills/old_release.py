@@ -369,7 +369,7 @@ def test_finished_job_follows_the_upgrade_step_and_publishes_nothing_again(user:
 
     user.run(f"{upgrade} old/chart --wait-for-jobs")
     wait_for(lambda: count_messages(user, "rows") == 100)
-    assert "First let a running Job finish" in user.run(f"{upgrade} ./chart", code=1)
+    assert "must be one of 'Deployment', 'CronJob'" in user.run(f"{upgrade} ./chart", code=1)
 
     user.run(f"{upgrade} ./chart --set producer.kind=CronJob")
     assert batches.runs(client, "producer") == []
