@@ -57,15 +57,7 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.status == str(Level.PATCH):
-        summary = "files change, but the same values render the same release in the cases tried"
-        if not verdict.cases:
-            summary = "files change"
-        if any(change.is_routine for change in verdict.changes):
-            summary = "files change, but a running release only as in every upgrade"
-        if verdict.without_effect:
-            summary = "templates change, but no case shows how"
-        if verdict.unreached:
-            summary = "templates change in lines that no case reached"
+        summary = _explain_empty_patch(verdict)
     yield f"verdict: {verdict.status}" + (f" ({summary})" if summary else "")
 
     for name, old_name in verdict.renamed.items():
@@ -96,6 +88,19 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
         yield from _explain_block(verdict.block, f"{format_folder(verdict.new)}/Chart.yaml")
     if not verdict.new.download:  # A team can't choose the published chart's version.
         yield f"version {_judge_version(verdict)}"
+
+
+def _explain_empty_patch(verdict: Verdict) -> str:
+    """Say why a verdict is a patch, although it lists no change that needs one."""
+    if verdict.unreached:
+        return "templates change in lines that no case reached"
+    if verdict.without_effect:
+        return "templates change, but no case shows how"
+    if any(change.is_routine for change in verdict.changes):
+        return "files change, but a running release only as in every upgrade"
+    if not verdict.cases:
+        return "files change"
+    return "files change, but the same values render the same release in the cases tried"
 
 
 def _explain_block(block: Block, file: str) -> Iterator[str]:
