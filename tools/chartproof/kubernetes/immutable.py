@@ -6,124 +6,101 @@ apiextensions-apiserver.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.comparison import FieldChange
 from chartproof.kubernetes.scope import api_group
 from chartproof.paths import dig, pattern
 
-
-@dataclass(frozen=True)
-class Immutable:
-    """An immutable part of an object.
-
-    `mutable` lists the exceptions, relative to `within`, with `*` for any list item.
-    """
-
-    within: tuple[str, ...]
-    mutable: tuple[str, ...] = ()
-
-
-_SELECTOR = Immutable(("spec", "selector"))
-_ROLE = Immutable(("roleRef",))
-_IMMUTABLE: Mapping[tuple[str, str], tuple[Immutable, ...]] = {
-    ("apps", "Deployment"): (_SELECTOR,),
-    ("apps", "DaemonSet"): (_SELECTOR,),
-    ("apps", "ReplicaSet"): (_SELECTOR,),
+_IMMUTABLE: Mapping[tuple[str, str], tuple[str, ...]] = {
+    ("apps", "Deployment"): ("spec.selector",),
+    ("apps", "DaemonSet"): ("spec.selector",),
+    ("apps", "ReplicaSet"): ("spec.selector",),
     ("apps", "StatefulSet"): (
-        _SELECTOR,
-        Immutable(("spec", "serviceName")),
-        Immutable(("spec", "podManagementPolicy")),
-        Immutable(("spec", "volumeClaimTemplates")),
+        "spec.selector",
+        "spec.serviceName",
+        "spec.podManagementPolicy",
+        "spec.volumeClaimTemplates",
     ),
     ("batch", "Job"): (
-        _SELECTOR,
-        Immutable(("spec", "template")),
-        Immutable(("spec", "completions")),
-        Immutable(("spec", "completionMode")),
-        Immutable(("spec", "podFailurePolicy")),
-        Immutable(("spec", "successPolicy")),
-        Immutable(("spec", "backoffLimitPerIndex")),
-        Immutable(("spec", "managedBy")),
+        "spec.selector",
+        "spec.template",
+        "spec.completions",
+        "spec.completionMode",
+        "spec.podFailurePolicy",
+        "spec.successPolicy",
+        "spec.backoffLimitPerIndex",
+        "spec.managedBy",
     ),
-    ("", "Pod"): (
-        Immutable(
-            ("spec",),
-            mutable=(
-                "containers.*.image",
-                "initContainers.*.image",
-                "activeDeadlineSeconds",
-                "tolerations",
-                "terminationGracePeriodSeconds",
-            ),
-        ),
-    ),
-    ("", "PersistentVolumeClaim"): (
-        Immutable(
-            ("spec",),
-            mutable=("resources", "volumeAttributesClassName"),
-        ),
-    ),
-    ("", "PersistentVolume"): (
-        Immutable(
-            ("spec",),
-            mutable=(
-                "accessModes",
-                "capacity",
-                "claimRef",
-                "mountOptions",
-                "nodeAffinity",
-                "persistentVolumeReclaimPolicy",
-                "storageClassName",
-                "volumeAttributesClassName",
-            ),
-        ),
-    ),
-    ("", "Secret"): (Immutable(("type",)),),
-    ("rbac.authorization.k8s.io", "RoleBinding"): (_ROLE,),
-    ("rbac.authorization.k8s.io", "ClusterRoleBinding"): (_ROLE,),
+    ("", "Pod"): ("spec",),
+    ("", "PersistentVolumeClaim"): ("spec",),
+    ("", "PersistentVolume"): ("spec",),
+    ("", "Secret"): ("type",),
+    ("rbac.authorization.k8s.io", "RoleBinding"): ("roleRef",),
+    ("rbac.authorization.k8s.io", "ClusterRoleBinding"): ("roleRef",),
     ("storage.k8s.io", "StorageClass"): (
-        Immutable(("provisioner",)),
-        Immutable(("parameters",)),
-        Immutable(("reclaimPolicy",)),
-        Immutable(("volumeBindingMode",)),
+        "provisioner",
+        "parameters",
+        "reclaimPolicy",
+        "volumeBindingMode",
     ),
-    ("scheduling.k8s.io", "PriorityClass"): (
-        Immutable(("value",)),
-        Immutable(("preemptionPolicy",)),
-    ),
-    ("networking.k8s.io", "IngressClass"): (Immutable(("spec", "controller")),),
-    ("node.k8s.io", "RuntimeClass"): (Immutable(("handler",)),),
+    ("scheduling.k8s.io", "PriorityClass"): ("value", "preemptionPolicy"),
+    ("networking.k8s.io", "IngressClass"): ("spec.controller",),
+    ("node.k8s.io", "RuntimeClass"): ("handler",),
     ("apiextensions.k8s.io", "CustomResourceDefinition"): (
-        Immutable(("spec", "scope")),
-        Immutable(("spec", "group")),
-        Immutable(("spec", "names", "kind")),
-        Immutable(("spec", "names", "plural")),
+        "spec.scope",
+        "spec.group",
+        "spec.names.kind",
+        "spec.names.plural",
     ),
 }
 """The immutable parts of objects, by API group and kind."""
+_MUTABLE_IN_SPEC = {
+    "Pod": (
+        "containers.*.image",
+        "initContainers.*.image",
+        "activeDeadlineSeconds",
+        "tolerations",
+        "terminationGracePeriodSeconds",
+    ),
+    "PersistentVolumeClaim": ("resources", "volumeAttributesClassName"),
+    "PersistentVolume": (
+        "accessModes",
+        "capacity",
+        "claimRef",
+        "mountOptions",
+        "nodeAffinity",
+        "persistentVolumeReclaimPolicy",
+        "storageClassName",
+        "volumeAttributesClassName",
+    ),
+}
+"""The exceptions in the kinds whose whole `spec` is immutable. `*` is any item of a list."""
 KINDS = frozenset(kind for _, kind in _IMMUTABLE)
 """The kinds that have immutable fields."""
 
 
 def is_immutable(manifest: Manifest, change: FieldChange) -> bool:
     """Return whether `change` touches a field of the object that Kubernetes doesn't let change."""
-    for part in _IMMUTABLE.get((api_group(manifest), manifest.kind), ()):
-        depth = len(part.within)
-        if change.path[:depth] == part.within:
-            below = pattern(change.path[depth:])
-            return not any(f"{below}.".startswith(f"{path}.") for path in part.mutable)
-    return False
+    below = pattern(change.path[1:])
+    if any(f"{below}.".startswith(f"{it}.") for it in _MUTABLE_IN_SPEC.get(manifest.kind, ())):
+        return False
+    return any(change.path[: len(path)] == path for path in _immutable_paths(manifest))
 
 
 def immutable_parts(manifest: Manifest) -> Iterator[object]:
     """Yield the parts of an object that hold its immutable fields."""
-    for part in _IMMUTABLE.get((api_group(manifest), manifest.kind), ()):
-        value = dig(manifest.body, *part.within)
+    mutable = _MUTABLE_IN_SPEC.get(manifest.kind, ())
+    for path in _immutable_paths(manifest):
+        value = dig(manifest.body, *path)
         if isinstance(value, dict):
-            value = {key: inner for key, inner in value.items() if key not in part.mutable}
+            value = {key: inner for key, inner in value.items() if key not in mutable}
         yield value
+
+
+def _immutable_paths(manifest: Manifest) -> list[tuple[str, ...]]:
+    parts = _IMMUTABLE.get((api_group(manifest), manifest.kind), ())
+    return [tuple(part.split(".")) for part in parts]
 
 
 def deletes_itself(manifest: Manifest) -> bool:
