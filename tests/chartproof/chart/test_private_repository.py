@@ -13,15 +13,7 @@ from tests.support.web_server import index, serving
 
 
 def pull(folder: Path, chart: str, repo: str | None = None, version: str | None = None) -> bytes:
-    helm_sdk.pull(
-        chart,
-        folder,
-        registry_config=folder / "logins.json",
-        repo=repo,
-        version=version,
-        username="bob",
-        password="builder",
-    )
+    helm_sdk.pull(chart, folder, repo=repo, version=version, username="bob", password="builder")
     (archive,) = folder.glob("*.tgz")
     return archive.read_bytes()
 

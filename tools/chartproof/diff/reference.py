@@ -15,7 +15,6 @@ from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.download import ARCHIVE_MIB, INDEX_MIB, download, needs_plugin
 from chartproof.errors import InputError
 from chartproof.git import Git, find_clone, path_in
-from chartproof.helm_settings import registry_config
 from chartproof.workspace import Workspace, is_chart
 
 OCI, GIT = "oci://", "git:"
@@ -98,7 +97,7 @@ def _pull(reference: str, target: Path, source: Source) -> Chart:
     """Fetch an archive as `helm pull` does."""
     name, version = _split_version(reference, source)
     options = asdict(replace(source, version=version))
-    pull = partial(helm_sdk.pull, name, target, registry_config=registry_config(), **options)
+    pull = partial(helm_sdk.pull, name, target, **options)
     try:
         download(pull, INDEX_MIB if source.repo else ARCHIVE_MIB)
     except helm_sdk.SdkError as error:

@@ -11,7 +11,6 @@ from tempfile import TemporaryDirectory
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.download import ARCHIVE_MIB, download
 from chartproof.errors import ChartproofError, InputError
-from chartproof.helm_settings import registry_config
 from chartproof.publish.archives import Archive, Outcome, sha256
 from chartproof.semver import Version, is_same_version
 
@@ -76,7 +75,7 @@ class _Registry:
         If another publisher has overwritten the tag, this raises ChartproofError. Otherwise the
         user might sign the digest of that publisher's chart.
         """
-        helm_sdk.push(archive.path, self.address, registry_config(), plain_http=self.plain_http)
+        helm_sdk.push(archive.path, self.address, plain_http=self.plain_http)
 
         reference = self.look_up(archive).reference
         if reference is None:
@@ -84,8 +83,7 @@ class _Registry:
         return Outcome(archive, is_new=True, reference=reference)
 
     def _resolve(self, chart: str, version: str) -> str | None:
-        tagged = _tagged(chart, version)
-        return helm_sdk.resolve(tagged, registry_config(), plain_http=self.plain_http)
+        return helm_sdk.resolve(_tagged(chart, version), plain_http=self.plain_http)
 
     def _similar_versions(self, chart: str, version: str) -> Iterator[str]:
         """Yield the versions of the charts whose tag Helm may take for `version`.
@@ -96,7 +94,7 @@ class _Registry:
         parsed = Version.read(version)
         tags = [*parsed.spellings, *parsed.replace(build=None).spellings] if parsed else []
         with suppress(helm_sdk.SdkError):  # A registry has no list for a new chart.
-            listed = helm_sdk.tags(chart, registry_config(), plain_http=self.plain_http)
+            listed = helm_sdk.tags(chart, plain_http=self.plain_http)
             tags += [tag for tag in listed if is_same_version(tag, version)]
 
         for spelling in dict.fromkeys(tags):
@@ -115,13 +113,7 @@ class _Registry:
 
     def _pull(self, reference: str) -> bytes:
         with TemporaryDirectory() as folder:
-            pull = partial(
-                helm_sdk.pull,
-                reference,
-                Path(folder),
-                registry_config=registry_config(),
-                plain_http=self.plain_http,
-            )
+            pull = partial(helm_sdk.pull, reference, Path(folder), plain_http=self.plain_http)
             download(pull, ARCHIVE_MIB)
 
             (file,) = Path(folder).iterdir()

@@ -18,7 +18,9 @@ from dataclasses import dataclass
 from functools import cache, lru_cache, partial
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from helm_python import Chart, Config, RegistryClient, _native
 
 from chartproof import yamlio
 from chartproof.chart.helm import render_limits, saved_archive, whole_numbers
@@ -27,9 +29,7 @@ from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
 lazy from chartproof.chart.helm import private_repository
 lazy from chartproof.chart.helm.fake_api import looked_up_kinds, serving
-
-if TYPE_CHECKING:
-    from helm_python import Chart, Config
+lazy from chartproof.helm_settings import registry_config
 
 CrdCache = dict[str, Mapping[str, str]]
 """The CRDs that earlier renders of a chart have read, by the subcharts that were enabled."""
@@ -105,15 +105,23 @@ def index(folder: Path, url: str | None) -> dict[str, Any]:
         return content
 
 
-def resolve(reference: str, registry_config: Path, *, plain_http: bool) -> str | None:
-    """Return the digest of oci://HOST/PATH/NAME:TAG, or None if the registry says it has none."""
+@contextmanager
+def _registry(plain_http: bool, logins: Path | None = None) -> Iterator[RegistryClient]:
+    """Yield a client with the credentials in `logins`, or else those of `helm registry login`."""
+    file = logins or registry_config()
     with (
         _quiet_sdk() as helm,
-        helm.RegistryClient(plain_http=plain_http, credentials_file=registry_config) as client,
+        helm.RegistryClient(plain_http=plain_http, credentials_file=file) as client,
     ):
+        yield client
+
+
+def resolve(reference: str, *, plain_http: bool) -> str | None:
+    """Return the digest of oci://HOST/PATH/NAME:TAG, or None if the registry says it has none."""
+    with _registry(plain_http) as client:
         try:
             return str(client.resolve(reference)["digest"])
-        except helm.HelmRegistryError as error:
+        except _load_sdk().HelmRegistryError as error:
             # The SDK raises this class for every failure, and its message for a missing login also
             # ends in "not found". So compare the whole message.
             if str(error) == f"{reference.removeprefix('oci://')}: not found":
@@ -121,24 +129,15 @@ def resolve(reference: str, registry_config: Path, *, plain_http: bool) -> str |
             raise
 
 
-def tags(chart: str, registry_config: Path, *, plain_http: bool) -> list[str]:
+def tags(chart: str, *, plain_http: bool) -> list[str]:
     """Return the versions of oci://HOST/PATH/NAME that are strictly SemVer."""
-    with (
-        _quiet_sdk() as helm,
-        helm.RegistryClient(plain_http=plain_http, credentials_file=registry_config) as client,
-    ):
+    with _registry(plain_http) as client:
         return [*client.tags(chart)]
 
 
-def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool) -> None:
-    """Push an archive and its provenance file to oci://HOST/PATH.
-
-    `registry_config` is a credentials file, as written by `helm registry login`.
-    """
-    with (
-        _quiet_sdk() as helm,
-        helm.RegistryClient(plain_http=plain_http, credentials_file=registry_config) as client,
-    ):
+def push(archive: Path, remote: str, *, plain_http: bool) -> None:
+    """Push an archive and its provenance file to oci://HOST/PATH."""
+    with _registry(plain_http) as client:
         client.push(archive, remote, plain_http=plain_http)
 
 
@@ -192,8 +191,6 @@ def _render_with_capabilities(
     archive: bytes, chart: Chart, values: Mapping[str, Any], options: RenderOptions
 ) -> str:
     """Render to JSON with the SDK's private C calls, which accept a Kubernetes version."""
-    from helm_python import _native
-
     settings: dict[str, Any] = {
         "name": options.release,
         "namespace": options.namespace,
@@ -413,7 +410,6 @@ def pull(
     chart: str,
     destination: Path,
     *,
-    registry_config: Path,
     version: str | None = None,
     repo: str | None = None,
     plain_http: bool = False,
@@ -422,25 +418,22 @@ def pull(
 ) -> None:
     """Download an archive like `helm pull`. `chart` may be oci://... or a URL.
 
-    Registries use `username` and `password` if given, and otherwise `registry_config`, a file
-    written by `helm registry login`.
+    Registries use `username` and `password` if given, and otherwise `helm registry login`.
     """
-    is_registry = chart.startswith("oci://")
-    if username is not None and not is_registry:
+    if username is not None and not chart.startswith("oci://"):
         try:
             private_repository.pull(chart, destination, repo, version, (username, password or ""))
         except ChartproofError as error:
             raise SdkError(str(error)) from error
         return
 
-    with _quiet_sdk() as helm, tempfile.TemporaryDirectory() as folder:
-        logs_in = is_registry and username is not None
-        logins = Path(folder, "config.json") if logs_in else registry_config
-        with helm.RegistryClient(plain_http=plain_http, credentials_file=logins) as client:
-            if logs_in:
+    with tempfile.TemporaryDirectory() as folder:
+        logins = None if username is None else Path(folder, "config.json")
+        with _registry(plain_http, logins) as client:
+            if username is not None:
                 host = chart.removeprefix("oci://").partition("/")[0]
                 client.login(host, username, password or "", plain_http=plain_http)
-            helm.pull(
+            _load_sdk().pull(
                 chart,
                 client=client,
                 destination=destination,
