@@ -90,13 +90,14 @@ class _Cluster(NamedTuple):
         if request["plural"] is None:
             return self._resources(api, kinds)
 
-        for kind in kinds:
-            if kind.plural == request["plural"]:
-                found = list(self._objects_of_kind(kind, request["namespace"]))
-                if request["name"]:
-                    return _find_by_name(found, request["name"])
-                return _as_list(kind, found)
-        return None
+        kind = next((kind for kind in kinds if kind.plural == request["plural"]), None)
+        if kind is None:
+            return None
+
+        found = [*self._objects_of_kind(kind, request["namespace"])]
+        if name := request["name"]:
+            return next((body for body in found if body["metadata"]["name"] == name), None)
+        return {"apiVersion": api, "kind": f"{kind.name}List", "metadata": {}, "items": found}
 
     def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
         resources = [
@@ -114,27 +115,14 @@ class _Cluster(NamedTuple):
     def _objects_of_kind(self, kind: Kind, namespace: str | None) -> Iterator[Object]:
         """Yield the objects of a kind, in one namespace or in all."""
         for body in self.objects:
-            object_namespace = body["metadata"].get("namespace") or self.namespace
-            if Kind(body["apiVersion"], body["kind"]) == kind and namespace in (
-                None,
-                object_namespace,
-            ):
+            is_in_scope = namespace in (None, body["metadata"].get("namespace") or self.namespace)
+            if is_in_scope and Kind(body["apiVersion"], body["kind"]) == kind:
                 yield body
 
 
-def _find_by_name(objects: Sequence[Object], name: str) -> Object | None:
-    return next((body for body in objects if body["metadata"]["name"] == name), None)
-
-
-def _as_list(kind: Kind, objects: Sequence[Object]) -> Object:
-    return {"apiVersion": kind.api, "kind": f"{kind.name}List", "metadata": {}, "items": objects}
-
-
 class _Server(ThreadingHTTPServer):
-    """A server that doesn't wait for idle connections when it closes."""
+    """A server whose threads are daemons, so it doesn't wait for idle connections to close."""
 
-    daemon_threads = True
-    block_on_close = False
     cluster: _Cluster
 
 
