@@ -2,7 +2,7 @@
 
 import re
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from chartproof.chart.templates.lexer import STRING
@@ -59,6 +59,19 @@ def value_of(expression: Expression) -> Value | None:
     while isinstance(expression, Call) and expression.name in _CONVERSIONS:
         expression = expression.arguments[-1] if expression.arguments else None
     return expression if isinstance(expression, Value) else None
+
+
+def parts_of(expression: Expression) -> Iterator[Expression]:
+    """Yield an expression and all nested ones, the last argument of each call first.
+
+    A long pipeline is too deep for recursion.
+    """
+    pending = [expression]
+    while pending:
+        part = pending.pop()
+        yield part
+        if isinstance(part, Call):
+            pending += part.arguments
 
 
 def _pipeline(words: deque[str], scope: Scope, depth: int) -> Expression:

@@ -4,6 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import NamedTuple
 
 from chartproof import yamlio
@@ -14,10 +15,11 @@ from chartproof.chart.case_generation.expressions import (
     Literal,
     Value,
     parse,
+    parts_of,
     value_of,
 )
 from chartproof.chart.chart import Chart
-from chartproof.chart.templates.lexer import Action, actions
+from chartproof.chart.templates.lexer import OPENS_A_BLOCK, Action, actions
 from chartproof.paths import dig
 
 Path = tuple[str, ...]
@@ -116,7 +118,7 @@ class Usage:
             self.conditions.setdefault((file, action.start), blocks.pop().otherwise)
             return None
 
-        if action.word in ("if", "with", "range", "define", "block"):
+        if action.word in OPENS_A_BLOCK:
             blocks.append(self._open(action, blocks[-1], blocks[-1].conditions))
         elif action.word.startswith("else") and is_nested:
             blocks[-1] = self._open(action, blocks[-2], blocks[-1].otherwise)
@@ -181,11 +183,7 @@ class Usage:
 
 
 def _paths_in(expression: Expression) -> Iterator[Path]:
-    if isinstance(expression, Value):
-        yield expression.path
-    elif isinstance(expression, Call):
-        for argument in reversed(expression.arguments):
-            yield from _paths_in(argument)
+    return (part.path for part in parts_of(expression) if isinstance(part, Value))
 
 
 def _strings(call: Call) -> Iterator[str]:
@@ -198,14 +196,8 @@ def _strings(call: Call) -> Iterator[str]:
 
 def _bounded(expression: Expression) -> Expression:
     """Return the expression, or None if it has too many terms."""
-    pending = [expression]
-    for _ in range(_MAX_TERMS):
-        if not pending:
-            return expression
-        term = pending.pop()
-        if isinstance(term, Call):
-            pending += term.arguments
-    return None
+    parts = [*islice(parts_of(expression), _MAX_TERMS)]
+    return expression if len(parts) < _MAX_TERMS else None
 
 
 def _template_folders(chart: Chart) -> Iterator[str]:

@@ -4,9 +4,8 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from chartproof.chart.templates.lexer import Action, actions
+from chartproof.chart.templates.lexer import OPENS_A_BLOCK, Action, actions
 
-_OPENING = ("if", "with", "range", "define", "block")
 _ELSE = ("else", "else if", "else with")
 _IMPLICIT_ELSE_MESSAGES = {"if": "never false", "with": "never empty", "range": "never empty"}
 _NEVER_EMPTY = re.compile(
@@ -56,7 +55,7 @@ def branches(file: str, text: str) -> list[Branch]:
     found: list[Branch] = []
     open_blocks: list[list[Action]] = []
     for action in actions(text):
-        if action.word in _OPENING:
+        if action.word in OPENS_A_BLOCK:
             open_blocks.append([action])
         elif action.word in _ELSE and open_blocks:
             open_blocks[-1].append(action)

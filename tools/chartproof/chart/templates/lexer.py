@@ -20,7 +20,7 @@ _ACTION = re.compile(
     re.DOTALL | re.VERBOSE,
 )
 _ELSE = re.compile(r"\s*(?P<word>if|with)\b(?P<rest>.*)", re.DOTALL)
-_OPENS_A_BLOCK = ("if", "with", "range", "define", "block")
+OPENS_A_BLOCK = ("if", "with", "range", "define", "block")
 
 
 class Action(NamedTuple):
@@ -73,6 +73,6 @@ def branches_by_line(source: str) -> Iterator[frozenset[int]]:
         position = action.start
         if action.word.startswith("else") or action.word == "end":
             branches = branches[:-1]
-        if action.word.startswith("else") or action.word in _OPENS_A_BLOCK:
+        if action.word.startswith("else") or action.word in OPENS_A_BLOCK:
             branches.append(action.start)
     yield from [frozenset(branches)] * source.count("\n", position)

@@ -10,7 +10,7 @@ always 80. Write `.Values.port | default 80` instead.
 import re
 from collections.abc import Iterator
 
-from chartproof.chart.case_generation.expressions import Call, Expression, Literal, Value, parse
+from chartproof.chart.case_generation.expressions import Call, Literal, Value, parse, parts_of
 from chartproof.chart.templates.lexer import actions
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.context import LintContext
@@ -36,7 +36,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
                 continue
 
             pipeline = _PIPELINE.sub(r"\g<pipeline>", action.text)
-            for value, message in _mistakes(parse(pipeline, scope={})):
+            for value, message in _mistakes(pipeline):
                 yield Finding(
                     message,
                     Severity.WARNING,
@@ -46,8 +46,8 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
                 )
 
 
-def _mistakes(expression: Expression) -> Iterator[tuple[Value, str]]:
-    parts = [*_parts(expression)]
+def _mistakes(pipeline: str) -> Iterator[tuple[Value, str]]:
+    parts = [*parts_of(parse(pipeline, scope={}))]
     for part in parts:
         match part:
             case Call("default", (Literal(True), Value() as value)):
@@ -60,13 +60,3 @@ def _mistakes(expression: Expression) -> Iterator[tuple[Value, str]]:
         # A second read lets the value through, as in `and .Values.a (default true .Values.a)`.
         if parts.count(value) == 1:
             yield value, message
-
-
-def _parts(expression: Expression) -> Iterator[Expression]:
-    """Yield an expression and all nested ones. A long pipeline is too deep for recursion."""
-    pending = [expression]
-    while pending:
-        part = pending.pop()
-        yield part
-        if isinstance(part, Call):
-            pending += part.arguments
