@@ -1,7 +1,7 @@
 """Paths to fields, and accessors that tolerate missing or malformed data."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 lazy from chartproof.secret_names import hide_secret_in_key
@@ -34,7 +34,7 @@ def indexed(path: FieldPath, body: Any) -> FieldPath:
     result: FieldPath = ()
     for step in path:
         if isinstance(step, Item):
-            index = _find_item(dig(body, *result), step)
+            index = _find_item(list_at(body, *result), step)
             if index is None:
                 break
             step = index
@@ -53,11 +53,8 @@ def name_of(item: Any) -> str | None:
     return None if name is None else str(name)
 
 
-def _find_item(items: Any, name: str) -> int | None:
+def _find_item(items: list[Any], name: str) -> int | None:
     """Find an item by name, falling back to its index."""
-    if not isinstance(items, list):
-        return None
-
     names = [name_of(item) for item in items]
     indices = [str(index) for index in range(len(items))]
     for keys in (names, indices):
@@ -72,13 +69,15 @@ def fields(body: Any, *path: str | int) -> dict[str, Any]:
     return value if isinstance(value, dict) else {}
 
 
+def list_at(body: Any, *path: str | int) -> list[Any]:
+    """Return the list at `path`, or an empty one."""
+    value = dig(body, *path)
+    return value if isinstance(value, list) else []
+
+
 def each(body: Any, *path: str | int) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
     """Yield (path, item) for each mapping in the list at `path`."""
-    items = dig(body, *path)
-    if not isinstance(items, list):
-        return
-
-    for index, item in enumerate(items):
+    for index, item in enumerate(list_at(body, *path)):
         if isinstance(item, dict):
             yield (*path, index), item
 
@@ -92,6 +91,15 @@ def leaves(body: Any, path: FieldPath = ()) -> Iterator[tuple[FieldPath, Any]]:
     children = body.items() if isinstance(body, Mapping) else enumerate(body)
     for step, child in children:
         yield from leaves(child, (*path, step))
+
+
+def map_scalars(body: Any, change: Callable[[FieldPath, Any], Any], path: FieldPath = ()) -> Any:
+    """Return a copy of a tree, with `change(path, value)` in place of each scalar."""
+    if isinstance(body, dict):
+        return {key: map_scalars(value, change, (*path, key)) for key, value in body.items()}
+    if isinstance(body, list):
+        return [map_scalars(item, change, (*path, index)) for index, item in enumerate(body)]
+    return change(path, body)
 
 
 def parse_pointer(pointer: str) -> tuple[str, ...]:

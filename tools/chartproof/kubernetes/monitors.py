@@ -9,7 +9,7 @@ from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.kubernetes.pods import pods, selected
 from chartproof.kubernetes.selectors import matches
 from chartproof.kubernetes.services import ports
-from chartproof.paths import fields
+from chartproof.paths import fields, list_at
 
 ENDPOINTS = {"ServiceMonitor": "endpoints", "PodMonitor": "podMetricsEndpoints"}
 """For each kind of monitor, the spec field that lists its endpoints."""
@@ -74,7 +74,5 @@ def _watches(monitor: Manifest, target: Target) -> bool:
     if namespace_selector.get("any") is True:
         return True
 
-    names = namespace_selector.get("matchNames")
-    if isinstance(names, list) and names:
-        return target.manifest.namespace in names
-    return target.manifest.namespace == monitor.namespace
+    names = list_at(namespace_selector, "matchNames") or [monitor.namespace]
+    return target.manifest.namespace in names

@@ -1,9 +1,9 @@
 """What a release's roles allow its programs to create at runtime."""
 
 from chartproof.chart.rendering.release import Release
-from chartproof.paths import each
+from chartproof.paths import each, list_at
 
-_CREATE = {"create", "*"}
+_CREATE = ("create", "*")
 _POD_CONTROLLERS = (
     "pods",
     "replicasets",
@@ -27,13 +27,9 @@ def may_create_pods(release: Release) -> bool:
 
 def may_create(release: Release, *resources: str) -> bool:
     """Return whether a role of the release lets its holder create one of these resources."""
-    accepted = {"*", *resources}
+    roles = release.of_kind("Role", "ClusterRole")
+    rules = (rule for role in roles for _, rule in each(role.body, "rules"))
+    creating = (rule for rule in rules if any(verb in _CREATE for verb in list_at(rule, "verbs")))
     return any(
-        _CREATE & _string_set(rule.get("verbs")) and accepted & _string_set(rule.get("resources"))
-        for role in release.of_kind("Role", "ClusterRole")
-        for _, rule in each(role.body, "rules")
+        name in ("*", *resources) for rule in creating for name in list_at(rule, "resources")
     )
-
-
-def _string_set(listed: object) -> set[str]:
-    return set(map(str, listed)) if isinstance(listed, list) else set()

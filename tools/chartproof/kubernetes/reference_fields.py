@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.paths import FieldPath, dig
+from chartproof.paths import FieldPath, dig, list_at
 
 CONFIG_MAP, SECRET, SERVICE = "ConfigMap", "Secret", "Service"
 
@@ -44,7 +44,7 @@ def mappings_at(
         if isinstance(body, dict):
             yield prefix, body
     elif path[0] == "*":
-        for index, item in enumerate(body if isinstance(body, list) else []):
+        for index, item in enumerate(list_at(body)):
             yield from mappings_at(item, path[1:], (*prefix, index))
     elif body is not None:
         yield from mappings_at(dig(body, path[0]), path[1:], (*prefix, path[0]))

@@ -6,7 +6,7 @@ from typing import Any
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import Pod, pods_with, unmatched
-from chartproof.paths import FieldPath, each, fields
+from chartproof.paths import FieldPath, each, fields, list_at
 
 Labels = Mapping[str, Any]
 
@@ -56,8 +56,7 @@ def selected_by(release: Release, namespace: str, selector: Labels) -> list[Pod]
 
 def _satisfies(expression: Labels, labels: Labels) -> bool:
     """Evaluate one item of matchExpressions."""
-    key, listed = str(expression.get("key")), expression.get("values")
-    values = listed if isinstance(listed, list) else []
+    key, values = str(expression.get("key")), list_at(expression, "values")
     match expression.get("operator"):
         case "In":
             return labels.get(key) in values

@@ -14,7 +14,7 @@ from jsonschema_rs import Draft202012Validator, RegexOptions
 
 from chartproof.errors import ProblemKind, nearest
 from chartproof.kubernetes.schemas import Violation
-from chartproof.paths import FieldPath, each, fields
+from chartproof.paths import FieldPath, each, fields, list_at
 
 Schema = Mapping[str, Any]
 
@@ -39,11 +39,6 @@ def validate_structural(schema: Schema, body: Mapping[str, Any]) -> list[Violati
 
 def _field_schema(schema: Schema, key: str) -> Schema:
     return fields(schema, "properties", key) or fields(schema, "additionalProperties")
-
-
-def _list(schema: Schema, keyword: str) -> list[Any]:
-    found = schema.get(keyword)
-    return found if isinstance(found, list) else []
 
 
 def _with_defaults(schema: Schema, value: Any) -> Any:
@@ -101,7 +96,7 @@ def _validate(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation
         yield Violation(path, problem, kind=ProblemKind.WRONG_TYPE)
         return
 
-    allowed = _list(schema, "enum")
+    allowed = list_at(schema, "enum")
     if allowed and value not in allowed:
         names = list(map(str, allowed))
         yield Violation(path, f"must be one of {', '.join(names)}", nearest(str(value), names))
@@ -178,7 +173,7 @@ def _pattern_validator(pattern: str) -> Draft202012Validator:
 
 
 def _validate_map(schema: Schema, value: dict[str, Any], path: FieldPath) -> Iterator[Violation]:
-    required_keys = [str(key) for key in _list(schema, "required")]
+    required_keys = [str(key) for key in list_at(schema, "required")]
     if schema.get(_EMBEDDED):
         required_keys += ["apiVersion", "kind"]
     if missing := [key for key in dict.fromkeys(required_keys) if key not in value]:
@@ -191,7 +186,7 @@ def _validate_map(schema: Schema, value: dict[str, Any], path: FieldPath) -> Ite
 
 def _validate_list(schema: Schema, value: list[Any], path: FieldPath) -> Iterator[Violation]:
     list_type = schema.get("x-kubernetes-list-type")
-    keys = [str(key) for key in _list(schema, "x-kubernetes-list-map-keys")]
+    keys = [str(key) for key in list_at(schema, "x-kubernetes-list-map-keys")]
     seen = set()
     for index, item in enumerate(value):
         yield from _validate(fields(schema, "items"), item, (*path, index))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import HANDLERS, Pod, pods
-from chartproof.paths import FieldPath, dig, each, fields
+from chartproof.paths import FieldPath, dig, each, fields, list_at
 
 _BLOB = re.compile(r"(?<!\S)\S{2000,}")
 _HANDLER_COMMANDS = [(*handler, "exec", "command") for handler in HANDLERS]
@@ -43,8 +43,7 @@ def texts_of(pod: Pod, container: FieldPath) -> Iterator[tuple[Manifest, FieldPa
     for at, _ in each(body, *container, "env"):
         yield pod.owner, (*at, "value")
     for command in _COMMANDS:
-        words = dig(body, *container, *command)
-        for index in range(len(words) if isinstance(words, list) else 0):
+        for index in range(len(list_at(body, *container, *command))):
             yield pod.owner, (*container, *command, index)
 
 

@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import Any
 
 from chartproof.chart.helm.archive import add_file
-from chartproof.paths import fields, leaves
+from chartproof.paths import fields, leaves, map_scalars
 
 # Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
 _FILE = "templates/" + "0/" * 30 + "int64.txt"
@@ -28,11 +28,7 @@ class Int64(int):
 
 def mark_integers(parsed: Any) -> Any:
     """Convert every integer in a parsed `--set` expression to Int64."""
-    if isinstance(parsed, dict):
-        return {key: mark_integers(value) for key, value in parsed.items()}
-    if isinstance(parsed, list):
-        return [mark_integers(value) for value in parsed]
-    return Int64(parsed) if type(parsed) is int else parsed
+    return map_scalars(parsed, lambda _, value: Int64(value) if type(value) is int else value)
 
 
 def contains_int64(values: Any) -> bool:

@@ -8,7 +8,7 @@ from chartproof.diff.change import Change, Level
 from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.kubernetes.pods import unmatched
-from chartproof.paths import dig, each, fields
+from chartproof.paths import dig, each, fields, list_at
 
 _SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 """Service types, from least to most exposed."""
@@ -97,8 +97,7 @@ def _removed_hosts(pair: Pair) -> Iterator[Change]:
 
 def _routes(body: Any) -> dict[str, set[str]]:
     """Return the paths of an Ingress or a route, by host."""
-    names = dig(body, "spec", "hostnames")
-    hostnames = [str(name) for name in (names if isinstance(names, list) else [])]
+    hostnames = [str(name) for name in list_at(body, "spec", "hostnames")]
     hosts: dict[str, set[str]] = {name: set() for name in hostnames}
     default_hosts = hostnames or ["*"]
 

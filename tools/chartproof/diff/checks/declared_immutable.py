@@ -22,6 +22,7 @@ from chartproof.paths import (
     FieldPath,
     Item,
     dig,
+    each,
     format_path,
     format_pointer,
     indexed,
@@ -131,13 +132,11 @@ def _items(body: Any, rule: Rule) -> dict[str, tuple[FieldPath, Any]]:
     if "items" not in rule:
         return {"": ((), body)}
 
-    found = _at(body, rule["items"])
     items: dict[str, tuple[FieldPath, Any]] = {}
-    for item in found if isinstance(found, list) else []:
-        if isinstance(item, dict):
-            complete = {**rule.get("defaults", {}), **item}
-            keys = [_at(complete, pointer) for pointer in rule.get("keys", ["/name"])]
-            items[repr(keys)] = (*parse_pointer(rule["items"]), Item(keys[0])), complete
+    for _, item in each(_at(body, rule["items"])):
+        complete = {**rule.get("defaults", {}), **item}
+        keys = [_at(complete, pointer) for pointer in rule.get("keys", ["/name"])]
+        items[repr(keys)] = (*parse_pointer(rule["items"]), Item(keys[0])), complete
     return items
 
 

@@ -18,7 +18,7 @@ from chartproof.chart.rendering.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
-from chartproof.paths import FieldPath, format_path, leaves
+from chartproof.paths import FieldPath, format_path, leaves, map_scalars
 
 Mention = tuple[Manifest, FieldPath, str]
 """An object, one of its fields, and a name in that field."""
@@ -49,7 +49,7 @@ def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath
         for manifest, field, name in mentions
     }
     with suppress(ChartproofError, LookupError):
-        values = _with_changes(merge(release.all_values, release.values), marked)
+        values = map_scalars(merge(release.all_values, release.values), marked.get)
         changed = render(release.chart.without_schema, values, release.options)
         for manifest, field, name in mentions:
             text = text_at(changed.get(manifest.kind, manifest.name), field)
@@ -89,12 +89,3 @@ def _has_word(text: str, name: str) -> bool:
 
 def _marker(path: FieldPath) -> str:
     return f"-given{crc32(format_path(path).encode()):08x}"
-
-
-def _with_changes(values: Any, changes: Mapping[FieldPath, str], path: FieldPath = ()) -> Any:
-    """Return a copy of `values` with the changes applied."""
-    if isinstance(values, dict):
-        return {key: _with_changes(value, changes, (*path, key)) for key, value in values.items()}
-    if isinstance(values, list):
-        return [_with_changes(value, changes, (*path, index)) for index, value in enumerate(values)]
-    return changes.get(path, values)

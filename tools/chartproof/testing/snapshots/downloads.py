@@ -58,15 +58,11 @@ class Downloads:
         """Return the entry of `metadata` for the chart that rendered an object, or None."""
         return self.metadata.get(folder_of(manifest.chart.stored(manifest.source)))
 
-    def without_copies(self, value: Any) -> Any:
-        """Return a tree in which each copy of a long file is the file's name and a checksum.
+    def abbreviate(self, _path: object, value: Any) -> Any:
+        """Return the file's name and a checksum for a copy of a long file, or else the value.
 
         The checksum is of the rendered string, so even a change of whitespace or encoding shows.
         """
-        if isinstance(value, dict):
-            return {key: self.without_copies(item) for key, item in value.items()}
-        if isinstance(value, list):
-            return [self.without_copies(item) for item in value]
         if isinstance(value, str) and (name := self.file_names.get(value.strip())):
             return f"<{name} sha256:{sha256(value.encode()).hexdigest()}>"
         return value

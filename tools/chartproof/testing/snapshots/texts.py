@@ -15,7 +15,7 @@ from chartproof.chart.rendering.pinning import Draw, render_pinned
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.crds import CRD
-from chartproof.paths import dig
+from chartproof.paths import dig, map_scalars
 from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
 from chartproof.testing.snapshots.identity import Identity, file_names
@@ -129,7 +129,7 @@ def _serialize(
     for manifest in document.objects():
         body = masked(manifest, masks)
         if downloads:
-            body = downloads.without_copies(body)
+            body = map_scalars(body, downloads.abbreviate)
 
         if downloads and (metadata := downloads.metadata_of(manifest)):
             body = without_version_labels(body, metadata)
