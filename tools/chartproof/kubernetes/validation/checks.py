@@ -4,8 +4,8 @@ Each docstring states the condition that the check enforces. Field names may be 
 """
 
 import re
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Iterator
+from typing import Any, Concatenate
 
 from chartproof.errors import nearest
 from chartproof.kubernetes.schemas import Violation
@@ -24,6 +24,11 @@ _LABEL_CHARACTERS = "at most 63 letters, digits, '-', '_' and '.'"
 _PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])?")
 
 
+def builder[**P](check: Callable[Concatenate[Node, P], Iterator[Violation]]) -> Callable[P, Check]:
+    """Let a table leave out the node, as in `required("name")`. `validate` passes it later."""
+    return lambda *args, **kwargs: lambda node: check(node, *args, **kwargs)
+
+
 def is_integer(value: Any) -> bool:
     """Return whether a value is an integer. Unlike with `isinstance`, booleans don't count."""
     return type(value) is int
@@ -37,31 +42,27 @@ def _items(node: Node, field: str) -> list[Any]:
     return [found] if node.has(field) else []
 
 
-def one_of(field: str, *allowed: str) -> Check:
+@builder
+def one_of(node: Node, field: str, *allowed: str) -> Iterator[Violation]:
     """The field, or each item of it, is unset or has one of these values."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for value in _items(node, field):
-            if isinstance(value, str) and value not in allowed:
-                same_letters = (name for name in allowed if name.lower() == value.lower())
-                hint = next(same_letters, None) or nearest(value, allowed)
-                yield node.violation(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
-
-    return check
+    for value in _items(node, field):
+        if isinstance(value, str) and value not in allowed:
+            same_letters = (name for name in allowed if name.lower() == value.lower())
+            hint = next(same_letters, None) or nearest(value, allowed)
+            yield node.violation(field, f"is {value!r}; expected {' or '.join(allowed)}", hint)
 
 
-def between(field: str, low: int, high: int = MAX_INT32, *, zero_is_unset: bool = False) -> Check:
+@builder
+def between(
+    node: Node, field: str, low: int, high: int = MAX_INT32, *, zero_is_unset: bool = False
+) -> Iterator[Violation]:
     """The field, or each item of it, is unset or in this range."""
-    expected = f"at least {low}" if high == MAX_INT32 else f"{low} to {high}"
-
-    def check(node: Node) -> Iterator[Violation]:
-        for value in _items(node, field):
-            if not is_integer(value) or (zero_is_unset and value == 0):
-                continue
-            if value < low or (value > high and high != MAX_INT32):
-                yield node.violation(field, f"is {value}; expected {expected}")
-
-    return check
+    for value in _items(node, field):
+        if not is_integer(value) or (zero_is_unset and value == 0):
+            continue
+        if value < low or (value > high and high != MAX_INT32):
+            expected = f"at least {low}" if high == MAX_INT32 else f"{low} to {high}"
+            yield node.violation(field, f"is {value}; expected {expected}")
 
 
 def not_negative(*names: str) -> Check:
@@ -79,33 +80,25 @@ def port_or_name(field: str, *, zero_is_unset: bool = False) -> Check:
     return all_of(port(field, zero_is_unset=zero_is_unset), port_name(field))
 
 
-def port_name(field: str) -> Check:
+@builder
+def port_name(node: Node, field: str) -> Iterator[Violation]:
     """If the field is a string, it is a valid name for a container's port."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        value = node.get(field)
-        if not isinstance(value, str) or not value or _PORT_NAME.fullmatch(value):
-            return
-        if value.isdecimal():
-            yield node.violation(
-                field, f"is the string {value!r}, but a port's name needs a letter"
-            )
-        else:
-            expected = "at most 15 lower case letters, digits and single '-'"
-            yield node.violation(field, f"is {value!r}; expected a port's name of {expected}")
-
-    return check
+    value = node.get(field)
+    if not isinstance(value, str) or not value or _PORT_NAME.fullmatch(value):
+        return
+    if value.isdecimal():
+        yield node.violation(field, f"is the string {value!r}, but a port's name needs a letter")
+    else:
+        expected = "at most 15 lower case letters, digits and single '-'"
+        yield node.violation(field, f"is {value!r}; expected a port's name of {expected}")
 
 
-def matches(field: str, pattern: str, expected: str) -> Check:
+@builder
+def matches(node: Node, field: str, pattern: str, expected: str) -> Iterator[Violation]:
     """The field, or each item of it, is unset or matches the pattern."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for value in _items(node, field):
-            if isinstance(value, str) and not re.fullmatch(pattern, value, re.DOTALL):
-                yield node.violation(field, f"is {value!r}; expected {expected}")
-
-    return check
+    for value in _items(node, field):
+        if isinstance(value, str) and not re.fullmatch(pattern, value, re.DOTALL):
+            yield node.violation(field, f"is {value!r}; expected {expected}")
 
 
 def dns_label(field: str) -> Check:
@@ -129,103 +122,78 @@ def label_value(field: str) -> Check:
     return matches(field, f"(?a){_LABEL_VALUE.pattern}", _LABEL_CHARACTERS)
 
 
-def label_values(field: str) -> Check:
+@builder
+def label_values(node: Node, field: str) -> Iterator[Violation]:
     """The field is a map whose values are valid in labels."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for key, value in fields(node.value, field).items():
-            if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
-                problem = f"{key} is {value!r}; expected {_LABEL_CHARACTERS}"
-                yield Violation((*node.path, field, key), problem)
-
-    return check
+    for key, value in fields(node.value, field).items():
+        if isinstance(value, str) and not _LABEL_VALUE.fullmatch(value):
+            problem = f"{key} is {value!r}; expected {_LABEL_CHARACTERS}"
+            yield Violation((*node.path, field, key), problem)
 
 
-def required(*names: str) -> Check:
+@builder
+def required(node: Node, *names: str) -> Iterator[Violation]:
     """Each field is set and not empty."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for name in names:
-            is_missing = node.get(name) is None
-            if node.has(name):
-                continue
-            if is_missing and name in node.schema.get("required", ()):
-                continue  # the schema already reports it
-            yield node.violation(
-                name, f"is {'missing' if is_missing else 'empty'}, but is required"
-            )
-
-    return check
+    for name in names:
+        is_missing = node.get(name) is None
+        if node.has(name):
+            continue
+        if is_missing and name in node.schema.get("required", ()):
+            continue  # the schema already reports it
+        yield node.violation(name, f"is {'missing' if is_missing else 'empty'}, but is required")
 
 
-def not_empty(*names: str) -> Check:
+@builder
+def not_empty(node: Node, *names: str) -> Iterator[Violation]:
     """No field is "". In these optional fields, the API server tells "" from a missing value."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for name in names:
-            if node.get(name) == "":
-                yield node.violation(name, "is an empty string; give it a value, or leave it out")
-
-    return check
+    for name in names:
+        if node.get(name) == "":
+            yield node.violation(name, "is an empty string; give it a value, or leave it out")
 
 
-def forbidden(field: str, reason: str) -> Check:
+@builder
+def forbidden(node: Node, field: str, reason: str) -> Iterator[Violation]:
     """The field is unset. Use it with `when`."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        if node.has(field):
-            yield node.violation(field, f"is not allowed {reason}; remove it")
-
-    return check
+    if node.has(field):
+        yield node.violation(field, f"is not allowed {reason}; remove it")
 
 
-def at_most_one(*names: str) -> Check:
+@builder
+def at_most_one(node: Node, *names: str) -> Iterator[Violation]:
     """No two of these fields are set."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        given = [name for name in fields(node.value) if name in names and node.has(name)]
-        if len(given) > 1:
-            yield node.violation(
-                given[1], f"is not allowed together with {given[0]}; keep only one"
-            )
-
-    return check
+    given = [name for name in fields(node.value) if name in names and node.has(name)]
+    if len(given) > 1:
+        yield node.violation(given[1], f"is not allowed together with {given[0]}; keep only one")
 
 
-def exactly_one(*names: str) -> Check:
+@builder
+def exactly_one(node: Node, *names: str) -> Iterator[Violation]:
     """Exactly one of these fields is set."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        if not any(map(node.has, names)):
-            yield node.violation("", f"needs one of {', '.join(names)}")
-
-    return all_of(check, at_most_one(*names))
+    if not any(map(node.has, names)):
+        yield node.violation("", f"needs one of {', '.join(names)}")
+    yield from at_most_one(*names)(node)
 
 
-def one_source(*, besides: tuple[str, ...] = (), is_required: bool = True) -> Check:
+@builder
+def one_source(
+    node: Node, *, besides: tuple[str, ...] = (), is_required: bool = True
+) -> Iterator[Violation]:
     """Exactly one field is set, not counting those in `besides`.
 
     Without `is_required`, having none is valid too. The possible fields come from the schema,
     because new Kubernetes versions add more.
     """
-
-    def check(node: Node) -> Iterator[Violation]:
-        sources = [name for name in node.schema["properties"] if name not in besides]
-        build = exactly_one if is_required else at_most_one
-        return build(*sources)(node)
-
-    return check
+    sources = [name for name in node.schema["properties"] if name not in besides]
+    build = exactly_one if is_required else at_most_one
+    return build(*sources)(node)
 
 
-def not_above(field: str, limit: str) -> Check:
+@builder
+def not_above(node: Node, field: str, limit: str) -> Iterator[Violation]:
     """One integer field doesn't exceed another."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        value, maximum = node.get(field), node.get(limit)
-        if is_integer(value) and is_integer(maximum) and value > maximum:
-            yield node.violation(field, f"is {value}; expected at most {limit}, which is {maximum}")
-
-    return check
+    value, maximum = node.get(field), node.get(limit)
+    if is_integer(value) and is_integer(maximum) and value > maximum:
+        yield node.violation(field, f"is {value}; expected at most {limit}, which is {maximum}")
 
 
 def count_or_percent(field: str, *, may_exceed_100: bool = False) -> Check:
@@ -237,23 +205,16 @@ def count_or_percent(field: str, *, may_exceed_100: bool = False) -> Check:
     return all_of(not_negative(field), not_empty(field), percent)
 
 
-def when(field: str, values: tuple[Any, ...], *checks: Check) -> Check:
+@builder
+def when(node: Node, field: str, values: tuple[Any, ...], *checks: Check) -> Iterator[Violation]:
     """Run the checks if the field has one of these values. None stands for unset."""
-    combined = all_of(*checks)
-
-    def check(node: Node) -> Iterator[Violation]:
-        value = node.get(field) if node.has(field) else None
-        if value in values:
-            yield from combined(node)
-
-    return check
+    value = node.get(field) if node.has(field) else None
+    if value in values:
+        yield from all_of(*checks)(node)
 
 
-def all_of(*checks: Check) -> Check:
+@builder
+def all_of(node: Node, *checks: Check) -> Iterator[Violation]:
     """Combine checks."""
-
-    def check(node: Node) -> Iterator[Violation]:
-        for part in checks:
-            yield from part(node)
-
-    return check
+    for part in checks:
+        yield from part(node)

@@ -8,6 +8,7 @@ from chartproof.kubernetes.validation.checks import (
     IP,
     at_most_one,
     between,
+    builder,
     dns_label,
     dns_subdomain,
     exactly_one,
@@ -48,15 +49,11 @@ def _variable_name(field: str) -> Check:
     return matches(field, r"[ -<>-~]+", "printable ASCII without '='")
 
 
-def _file_mode(field: str) -> Check:
-    def check(node: Node) -> Iterator[Violation]:
-        mode = node.get(field)
-        if is_integer(mode) and not 0 <= mode <= 0o777:
-            yield node.violation(
-                field, f"is {mode}; expected 0 to 0777 (octal needs the leading 0)"
-            )
-
-    return check
+@builder
+def _file_mode(node: Node, field: str) -> Iterator[Violation]:
+    mode = node.get(field)
+    if is_integer(mode) and not 0 <= mode <= 0o777:
+        yield node.violation(field, f"is {mode}; expected 0 to 0777 (octal needs the leading 0)")
 
 
 def _init_container_has_no_probes(node: Node) -> Iterator[Violation]:
