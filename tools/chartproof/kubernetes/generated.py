@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 
 from chartproof.chart.rendering.release import Release
+from chartproof.kubernetes.operators import may_create
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import dig, each

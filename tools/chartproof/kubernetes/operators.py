@@ -1,11 +1,11 @@
-"""Objects that operators create for a release's custom resources."""
+"""What operators may create at runtime, going by a release's custom resources and roles."""
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import custom_resources
 from chartproof.kubernetes.reference_fields import SECRET
 from chartproof.kubernetes.schemas import group_of
-from chartproof.paths import leaves
+from chartproof.paths import each, leaves, list_at
 
 _PASSIVE_GROUPS = (
     "cert-manager.io",
@@ -26,6 +26,17 @@ _PASSIVE_GROUPS = (
 The kinds in `_ACTIVE_KINDS` are exceptions.
 """
 _ACTIVE_KINDS = {"Alertmanager", "Prometheus", "PrometheusAgent", "ThanosRuler"}
+_CREATE = ("create", "*")
+_POD_CONTROLLERS = (
+    "pods",
+    "replicasets",
+    "replicationcontrollers",
+    "deployments",
+    "statefulsets",
+    "daemonsets",
+    "jobs",
+    "cronjobs",
+)
 
 
 def operator_resource_for(release: Release, name: str, kind: str = "") -> Manifest | None:
@@ -44,3 +55,22 @@ def operator_resource_for(release: Release, name: str, kind: str = "") -> Manife
         if kind == SECRET and any(text == name for _, text in leaves(manifest.body.get("spec"))):
             return manifest
     return None
+
+
+def may_create_pods(release: Release) -> bool:
+    """Return whether a role in the release can create pods or workloads.
+
+    Operators and spawners do this, so their Services and policies may select pods that no template
+    renders.
+    """
+    return may_create(release, *_POD_CONTROLLERS)
+
+
+def may_create(release: Release, *resources: str) -> bool:
+    """Return whether a role of the release lets its holder create one of these resources."""
+    roles = release.of_kind("Role", "ClusterRole")
+    rules = (rule for role in roles for _, rule in each(role.body, "rules"))
+    creating = (rule for rule in rules if any(verb in _CREATE for verb in list_at(rule, "verbs")))
+    return any(
+        name in ("*", *resources) for rule in creating for name in list_at(rule, "resources")
+    )

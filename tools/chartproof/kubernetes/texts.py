@@ -12,6 +12,10 @@ from chartproof.paths import FieldPath, dig, each, fields, list_at
 _BLOB = re.compile(r"(?<!\S)\S{2000,}")
 _HANDLER_COMMANDS = [(*handler, "exec", "command") for handler in HANDLERS]
 _COMMANDS = [("command",), ("args",), *_HANDLER_COMMANDS]
+_OPENS_BRANCH = re.compile(
+    r"(?:^|;)[ \t]*then\b|^[ \t]*case\b.*\bin$|^[ \t]*(?:function )?[\w-]+ ?\(\) ?\{"
+)
+_CLOSES_BRANCH = re.compile(r"(?:^|;)[ \t]*(?:fi|esac)\b|^[ \t]*\}$|^[ \t]*elif\b")
 
 
 def texts(release: Release) -> Iterator[tuple[Manifest, FieldPath]]:
@@ -77,3 +81,18 @@ def without_comments(text: str) -> str:
     comments = ("#", "//", ";", "-- ")
     lines = text.splitlines()
     return "\n".join("" if line.lstrip().startswith(comments) else line for line in lines)
+
+
+def is_conditional(script: str, *words: str) -> bool:
+    """Return whether a shell script has lines with all the words, only in branches or functions."""
+    depths = [depth for line, depth in _nesting(script) if all(word in line for word in words)]
+    return bool(depths) and all(depths)
+
+
+def _nesting(script: str) -> Iterator[tuple[str, int]]:
+    """Yield each line with the number of branches and functions around it."""
+    depth = 0
+    for line in without_comments(script).splitlines():
+        yield line, depth
+        code = line.rstrip()
+        depth = max(depth + len(_OPENS_BRANCH.findall(code)) - len(_CLOSES_BRANCH.findall(code)), 0)

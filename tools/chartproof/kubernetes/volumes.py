@@ -3,11 +3,13 @@
 from collections.abc import Iterator
 from typing import Any
 
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
-from chartproof.kubernetes.keys import keys_of
 from chartproof.kubernetes.pods import Pod
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET
 from chartproof.paths import FieldPath, dig, each, fields
+
+_FILLED_IN = {"kubernetes.io/service-account-token": ["token", "ca.crt", "namespace"]}
 
 
 def volumes(pod: Pod) -> dict[str, dict[str, Any]]:
@@ -65,3 +67,13 @@ def _source_files(release: Release, pod: Pod, source: dict[str, Any]) -> set[str
     if "downwardAPI" in source:
         return {str(item.get("path")) for _, item in each(source, "downwardAPI", "items")}
     return None
+
+
+def keys_of(manifest: Manifest) -> list[str]:
+    """Return the keys of a ConfigMap or Secret, with those that Kubernetes fills in."""
+    declared = [
+        str(key)
+        for field in ("data", "stringData", "binaryData")
+        for key in fields(manifest.body, field)
+    ]
+    return declared + _FILLED_IN.get(str(manifest.body.get("type")), [])

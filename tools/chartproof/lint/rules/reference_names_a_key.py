@@ -10,8 +10,8 @@ from collections.abc import Iterator
 
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.keys import keys_of
 from chartproof.kubernetes.references import find, references
+from chartproof.kubernetes.volumes import keys_of
 from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

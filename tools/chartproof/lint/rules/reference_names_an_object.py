@@ -47,9 +47,8 @@ from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
 from chartproof.kubernetes.names import is_object_name
-from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.operators import may_create, operator_resource_for
 from chartproof.kubernetes.pods import TEMPLATE
-from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns

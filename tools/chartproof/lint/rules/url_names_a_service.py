@@ -28,9 +28,8 @@ from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.addresses import Address, addresses, has_release_prefix, service_of
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.scope import exists_in_every_cluster
-from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
-from chartproof.kubernetes.texts import name_of, text_at
+from chartproof.kubernetes.texts import is_conditional, name_of, text_at
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.value_origin import Mention, origins_of
 
