@@ -1,6 +1,6 @@
 """Custom resources and their CustomResourceDefinitions."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -9,7 +9,7 @@ from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.paths import dig, each, fields
-lazy from chartproof.kubernetes.schemas import Schemas, Violation, group_of
+lazy from chartproof.kubernetes.schemas import Violation, group_of
 lazy from chartproof.kubernetes.served import schemas_of
 lazy from chartproof.kubernetes.structural import validate_structural
 
@@ -20,19 +20,20 @@ Definition = dict[str, Any]
 
 def custom_resources(release: Release) -> list[Manifest]:
     """Return the objects whose API group isn't built in. Custom groups always contain a dot."""
-    schemas, _ = schemas_of(release)
-    return [manifest for manifest in release.manifests if _is_custom(manifest, schemas)]
+    built_in = schemas_of(release).groups
+    return [
+        manifest
+        for manifest in release.manifests
+        if manifest.kind and "." in (group := group_of(manifest.api_version))
+        if group not in built_in
+    ]
 
 
-def _is_custom(manifest: Manifest, schemas: Schemas) -> bool:
-    group = group_of(manifest.api_version)
-    return bool(manifest.kind) and "." in group and group not in schemas.groups
-
-
-def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definition | None:
-    """Return the first CRD among `documents` that defines a resource's kind, or None."""
+def definition_of(release: Release, resource: Manifest) -> Definition | None:
+    """Return a resource's CRD from the templates, crds/ or the chart's `extra_crds`, or None."""
     group = group_of(resource.api_version)
-    for document in documents:
+    extra = (Manifest("--crds", text, release.chart) for text in release.chart.extra_crds)
+    for document in (*release.of_kind(CRD), *release.crds, *extra):
         if not _may_define(document.text, group, resource.kind):
             continue
         for spec in _definitions(document):
@@ -45,12 +46,6 @@ def definition_in(documents: Iterable[Manifest], resource: Manifest) -> Definiti
 def _may_define(text: str, group: str, kind: str) -> bool:
     """CRDs are large, so parse only those that can match, and search each of them only once."""
     return group in text and kind in text
-
-
-def definition_of(release: Release, resource: Manifest) -> Definition | None:
-    """Return a resource's CRD from the templates, crds/ or the chart's `extra_crds`, or None."""
-    extra = (Manifest("--crds", text, release.chart) for text in release.chart.extra_crds)
-    return definition_in((*release.of_kind(CRD), *release.crds, *extra), resource)
 
 
 def parsed_objects(document: Manifest) -> list[Manifest]:

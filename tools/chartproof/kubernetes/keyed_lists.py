@@ -1,9 +1,11 @@
 """Duplicates in lists that Kubernetes treats as maps (`x-kubernetes-list-map-keys`)."""
 
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Any, NamedTuple
 
-from chartproof.kubernetes.schemas import Schemas
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.kubernetes.schemas import Schemas, Version, schemas_for
 from chartproof.paths import FieldPath
 
 _KEYS = "x-kubernetes-list-map-keys"
@@ -18,16 +20,19 @@ class Duplicate(NamedTuple):
     key: str
 
 
-def duplicates(schemas: Schemas, api_version: str, kind: str, body: Any) -> Iterator[Duplicate]:
-    """Yield the duplicate items of an object. Skip unknown kinds and items without a key."""
-    name = schemas.kinds.get((api_version, kind), "")
-    return _duplicates(schemas, {"$ref": name}, body, ())
+@lru_cache(maxsize=1024)  # Cases share most documents.
+def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
+    """Find the duplicate items of an object. Skip unknown kinds and items without a key."""
+    schemas = schemas_for(version)
+    name = schemas.kinds.get((manifest.api_version, manifest.kind), "")
+    return [*_duplicates(schemas, {"$ref": name}, manifest.body, ())]
 
 
 def _duplicates(
     schemas: Schemas, schema: dict[str, Any], body: Any, path: FieldPath
 ) -> Iterator[Duplicate]:
-    schema = _follow_ref(schemas, schema)
+    referenced = str(schema.get("$ref")).rpartition("/")[2]
+    schema = schemas.definitions.get(referenced, schema)
     if isinstance(body, dict):
         others = schema.get("additionalProperties")
         for field, value in body.items():
@@ -60,10 +65,3 @@ def _format_key(fields: list[str], item: Any) -> str:
     if None in values.values():
         return ""
     return ", ".join(f"{field}={value}" for field, value in values.items())
-
-
-def _follow_ref(schemas: Schemas, schema: dict[str, Any]) -> dict[str, Any]:
-    """Return the definition that a schema's `$ref` names, or the schema itself if it has none."""
-    name = str(schema.get("$ref")).rpartition("/")[2]
-    followed: dict[str, Any] = schemas.definitions.get(name, schema)
-    return followed

@@ -4,7 +4,7 @@ Sources: the Kubernetes API reference, KEDA v1alpha1, Prometheus Operator v1, ce
 Gateway API v1.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -31,23 +31,20 @@ class ReferenceField:
     may_be_empty: bool = False
     is_essential: bool = True
 
-    def find_in(self, body: Any) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-        """Yield (path, mapping) for each match of `within`."""
-        return mappings_at(body, self.within.split(".") if self.within else ())
-
 
 def mappings_at(
-    body: Any, path: Sequence[str], prefix: FieldPath = ()
+    body: Any, path: str, prefix: FieldPath = ()
 ) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
-    """Yield the path and body of every mapping at `path`, in which `*` is every item of a list."""
+    """Yield the path and body of every mapping at a dotted `path`. `*` is every item of a list."""
+    step, _, rest = path.partition(".")
     if not path:
         if isinstance(body, dict):
             yield prefix, body
-    elif path[0] == "*":
+    elif step == "*":
         for index, item in enumerate(list_at(body)):
-            yield from mappings_at(item, path[1:], (*prefix, index))
+            yield from mappings_at(item, rest, (*prefix, index))
     elif body is not None:
-        yield from mappings_at(dig(body, path[0]), path[1:], (*prefix, path[0]))
+        yield from mappings_at(dig(body, step), rest, (*prefix, step))
 
 
 def _optional_field(kind: str, field: str, within: str = "") -> ReferenceField:

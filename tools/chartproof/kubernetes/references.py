@@ -16,6 +16,7 @@ from chartproof.kubernetes.reference_fields import (
     SECRET,
     SERVICE,
     ReferenceField,
+    mappings_at,
 )
 from chartproof.kubernetes.scope import namespace_of
 from chartproof.kubernetes.volumes import mounts
@@ -107,8 +108,7 @@ def _references_in(
     manifest: Manifest, field: ReferenceField, prefix: FieldPath = ()
 ) -> Iterator[Reference]:
     """Yield the references at `field`, relative to the path `prefix`."""
-    for relative_path, source in field.find_in(dig(manifest.body, *prefix)):
-        path = (*prefix, *relative_path)
+    for path, source in mappings_at(dig(manifest.body, *prefix), field.within, prefix):
         kind = str(source.get("kind") or field.kind)
         name = _text(source.get(field.name))
         if kind in _NOT_OBJECTS or (field.may_be_empty and not name):

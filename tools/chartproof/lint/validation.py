@@ -10,7 +10,7 @@ from chartproof.lint.findings import Finding
 
 def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:
     """Validate every object of a release with `tables`, from `kubernetes.validation`."""
-    schemas, _ = schemas_of(release)
+    schemas = schemas_of(release)
     for manifest in release.manifests:
         for checks in tables:
             for violation in validate(manifest, schemas.version, checks):

@@ -53,7 +53,7 @@ def _spec(resource: Manifest) -> str:
 def _violations(
     manifest: Manifest, release: Release, *, with_crd: bool
 ) -> Iterator[tuple[str, str]]:
-    schemas, _ = schemas_of(release)
+    schemas = schemas_of(release)
     found = schema_violations(manifest, schemas.version)
     if with_crd and (crd := definition_of(release, manifest)):
         found = [*validate_resource(crd, manifest)]

@@ -53,14 +53,14 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _with_all_apis(release: Release) -> RenderOptions:
     """Return options that list every served API and kind, as on a real cluster."""
-    current, _ = schemas_of(release)
+    current = schemas_of(release)
     served = (api for version, kind in current.kinds for api in (version, f"{version}/{kind}"))
     apis = dict.fromkeys((*release.options.api_versions, *served))
     return replace(release.options, api_versions=tuple(apis))
 
 
 def _check_apis(release: Release) -> Iterator[Finding]:
-    current, _ = schemas_of(release)
+    current = schemas_of(release)
     for manifest in release.manifests:
         api = manifest.api_version, manifest.kind
         if not all(api):

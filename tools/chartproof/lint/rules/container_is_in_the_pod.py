@@ -32,12 +32,12 @@ def check(release: Release) -> Iterator[Finding]:
         target = find(release, reference)
         if reference.manifest.kind in _CONTAINER_FIELDS and id(target) in by_owner:
             within, field = _CONTAINER_FIELDS[reference.manifest.kind]
-            sources = mappings_at(reference.manifest.body, within.split("."))
+            sources = mappings_at(reference.manifest.body, within)
             yield from _unknown_containers(reference.manifest, sources, field, by_owner[id(target)])
 
     for pod in by_owner.values():
         for container, body in pod.containers():
-            sources = mappings_at(body, _VARIABLES.split("."), container)
+            sources = mappings_at(body, _VARIABLES, container)
             yield from _unknown_containers(pod.owner, sources, "containerName", pod)
 
 

@@ -16,7 +16,7 @@ from chartproof.lint.findings import Finding
 
 def check(release: Release) -> Iterator[Finding]:
     """Find custom resources that the API server would refuse or prune."""
-    schemas, _ = schemas_of(release)
+    schemas = schemas_of(release)
     for resource in custom_resources(release):
         # All kinds share one schema for metadata, whatever their CRD says.
         violations = schemas.validate("v1", "ConfigMap", {"metadata": resource.metadata})

@@ -13,8 +13,9 @@ from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
+from chartproof.kubernetes.keyed_lists import duplicates_of
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.served import duplicates_of, schemas_of
+from chartproof.kubernetes.served import schemas_of
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, each, leaves
 
@@ -25,7 +26,7 @@ _REFUSED = {"containers", "initContainers", "volumes", "volumeMounts", "volumeDe
 
 def check(release: Release) -> Iterator[Finding]:
     """Find duplicate list items, and ports without a unique name."""
-    schemas, _ = schemas_of(release)
+    schemas = schemas_of(release)
     for manifest in release.manifests:
         for duplicate in duplicates_of(manifest, schemas.version):
             is_refused = duplicate.list in _REFUSED or manifest.kind == "Service"

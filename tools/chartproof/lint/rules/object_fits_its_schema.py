@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import parsed_objects
-from chartproof.kubernetes.served import schema_violations, schemas_of
+from chartproof.kubernetes.served import format_version, schema_violations, schemas_of, version_of
 from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
@@ -18,8 +18,10 @@ SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
 def check(release: Release) -> Iterator[Finding]:
     """Find what an API server would refuse, drop or misread."""
-    schemas, note = schemas_of(release)
-    if note:
+    schemas = schemas_of(release)
+    if schemas.version != version_of(release):
+        wanted, used = format_version(version_of(release)), format_version(schemas.version)
+        note = f"there are no schemas for Kubernetes {wanted}: validated objects against {used}"
         yield Finding(note, Severity.NOTE)
 
     manifests = list(release.manifests)

@@ -41,7 +41,7 @@ def check(release: Release) -> Iterator[Finding]:
 def _selectors(pod: Pod, within: str) -> Iterator[tuple[FieldPath, dict[str, Any]]]:
     """Yield (path, selector) for the terms at `within` that apply to the pod's namespace."""
     spec = fields(pod.owner.body, *pod.spec)
-    for at, term in mappings_at(spec, within.split(".")):
+    for at, term in mappings_at(spec, within):
         selector = fields(term, "labelSelector")
         # An empty namespaceSelector means all namespaces. A missing one means the pod's own.
         if not term.get("namespaces") and term.get("namespaceSelector") is None:
