@@ -15,7 +15,7 @@ from chartproof.chart.rendering.render import ValuesError, render
 from chartproof.diff import CaseSelection, compare_charts
 from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.inline import write_chart
 
 

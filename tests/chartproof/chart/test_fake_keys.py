@@ -8,7 +8,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.fake_keys import with_fake_keys
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.inline import write_chart
 
 HELM = "helm-lint"

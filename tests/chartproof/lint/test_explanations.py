@@ -7,7 +7,7 @@ from chartproof.cli.lint import explain
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.charts import chart
 
 

@@ -8,7 +8,7 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.lint.findings import Severity
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.helm import HELMS, Helm
 from tests.support.inline import CHART_YAML, found_in, found_with, write_chart
 

@@ -19,8 +19,9 @@ from chartproof.chart.case_generation.search import Search
 from chartproof.chart.config.cases import Case
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
-from chartproof.lint.run import lint, lint_with_waivers
+from chartproof.lint.run import lint_with_waivers
 from chartproof.lint.synthetic.made_up import MISSING_OBJECT_RULES
+from tests.chartproof.lint.unwaived import lint
 from tests.support.helm import HELMS, Helm
 from tests.support.inline import write_chart
 from tests.support.inline_templates import BAD_MOUNT, CRASH, pod, when

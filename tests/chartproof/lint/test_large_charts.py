@@ -8,7 +8,7 @@ import pytest
 from chartproof.chart.case_generation import search
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm import helm_sdk
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.inline import write_chart
 
 CASES = [Case("defaults")]

@@ -13,10 +13,10 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import InputError
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.options import LintOptions
 from chartproof.lint.report_text import TextReport
-from chartproof.lint.run import Report, lint
+from chartproof.lint.run import LintOptions, Report
 from chartproof.lint.waivers import Waived
+from tests.chartproof.lint.unwaived import lint
 from tests.support.charts import CHARTS, chart
 from tests.support.inline import CHART_YAML, write_chart
 

@@ -6,7 +6,7 @@ import pytest
 
 from chartproof.chart.config.file import all_cases
 from chartproof.lint.findings import Finding, Severity, without_notes
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.command_line import Run
 from tests.support.inline import CHART_YAML, write_chart
 from tests.support.inline_templates import CRASH, pod, when

@@ -6,7 +6,7 @@ import pytest
 
 from chartproof.chart.config.cases import Case
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.inline import write_chart
 
 SERVICE_AND_INGRESS = """\

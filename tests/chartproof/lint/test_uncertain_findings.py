@@ -8,7 +8,7 @@ from chartproof.chart.config.file import all_cases
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.render import render
 from chartproof.lint.rules import RULES
-from chartproof.lint.run import lint
+from tests.chartproof.lint.unwaived import lint
 from tests.support.command_line import Run
 from tests.support.inline import CHART_YAML, found_in, write_chart
 from tests.support.inline_templates import pod, when

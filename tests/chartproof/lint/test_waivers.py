@@ -14,7 +14,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.errors import InputError
 from chartproof.lint.baseline import Baseline
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.run import lint_with_waivers
+from chartproof.lint.run import LintOptions, lint_with_waivers
 from chartproof.lint.waivers import (
     Triage,
     Waived,
@@ -219,7 +219,9 @@ def test_unused_waiver_is_reported_only_when_all_cases_run(
         f"- {{rule: {KEY}, reason: all}}\n- {{rule: yaml-key-is-unique, reason: old}}\n"
     )
     for has_all_cases in (True, False):
-        result = lint_with_waivers(chart, [Case("defaults")], has_all_cases=has_all_cases)
+        result = lint_with_waivers(
+            chart, [Case("defaults")], LintOptions(generates_cases=has_all_cases)
+        )
         found = [finding for finding in result.kept if finding.rule == "waiver-is-used"]
         assert [finding.line for finding in found] == [3] * has_all_cases
 

@@ -11,7 +11,7 @@ lazy from chartproof.cli.request import add_request, read_request
 lazy from chartproof.cli.selection import require_rereadable, select
 lazy from chartproof.lint.explanations import EXPLAINED, explanation
 lazy from chartproof.lint.findings import Severity
-lazy from chartproof.lint.options import LintOptions
+lazy from chartproof.lint.run import LintOptions
 
 _QUICK_NOTICE = (
     "--quick skipped generated cases, and the checks for unread values, immutable fields and long"

@@ -10,11 +10,10 @@ from chartproof.cli.request import Request
 from chartproof.cli.selection import Selection
 from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, across_names, without_notes
-from chartproof.lint.options import LintOptions
 from chartproof.lint.report_formats import FORMATS
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.repository import Repository
-from chartproof.lint.run import Report, lint_with_waivers
+from chartproof.lint.run import LintOptions, Report, lint_with_waivers
 from chartproof.lint.unrendered import split_total_failure
 from chartproof.lint.waivers import Waived
 from chartproof.terminal import echo, pluralize
@@ -115,7 +114,6 @@ def _lint(
     request: Request, options: LintOptions, path: Path
 ) -> tuple[list[str], Report, list[Finding]]:
     """Return a chart's case names, its report, and the errors that no waiver or baseline hides."""
-    has_all_cases = options.generates_cases
     cases = request.cases(path)
-    report = lint_with_waivers(Chart.load(path), cases, options, has_all_cases=has_all_cases)
+    report = lint_with_waivers(Chart.load(path), cases, options)
     return [case.name for case in cases], *split_total_failure(report, cases)

@@ -26,7 +26,6 @@ from chartproof.lint.explanations import (
 )
 from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
-from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.random_names import with_stable_names
 from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.synthetic.generated import (
@@ -56,6 +55,21 @@ _VALUES_FILE_CHECKS = ("override-is-read", "yaml-key-is-unique")
 """The rules whose `check_chart` is about the cases' values, and not only the chart's source."""
 
 
+class LintOptions(NamedTuple):
+    """How to lint a chart.
+
+    `generates_cases` adds generated cases to all of the chart's own. `is_quick` skips the checks
+    that render a case again to look for a problem. `crds` are folders or files with more CRDs.
+    """
+
+    generates_cases: bool = True
+    is_quick: bool = False
+    crds: tuple[Path, ...] = ()
+
+
+DEFAULT_OPTIONS = LintOptions()
+
+
 class Report(NamedTuple):
     """The result of linting a chart.
 
@@ -77,38 +91,24 @@ class _Outcome(NamedTuple):
 
 
 def lint_with_waivers(
-    chart: Chart,
-    cases: Sequence[Case],
-    options: LintOptions = DEFAULT_OPTIONS,
-    *,
-    has_all_cases: bool = True,
+    chart: Chart, cases: Sequence[Case], options: LintOptions = DEFAULT_OPTIONS
 ) -> Report:
-    """Lint a chart and apply its waivers. Raises InputError.
-
-    `has_all_cases` means that `cases` are all of the chart's cases. Only then are unused waivers
-    reported.
-    """
+    """Lint a chart and apply its waivers. Raises InputError."""
     file = chart.path / SETTINGS_FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
-    report = _lint(chart, cases, options)
+    report = run_checks(chart, cases, options)
     kept, waived, unused = apply_waivers(report.kept, waivers)
-    if has_all_cases:
+    if options.generates_cases:  # Only a run of all cases shows which waivers are unused.
         kept += report_unused(unused, report.kept, file)
     return report._replace(kept=sorted(kept, key=sort_key), waived=waived)
 
 
-def lint(
-    chart: Chart, cases: Sequence[Case], options: LintOptions = DEFAULT_OPTIONS
-) -> list[Finding]:
+def run_checks(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     """Run every check. A problem that several cases share is one finding that names them all.
 
     Raises InputError for invalid options or files.
     """
-    return _lint(chart, cases, options).kept
-
-
-def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     if options.crds:
         chart = replace(chart, extra_crds=tuple(read_crds(options.crds)))
 

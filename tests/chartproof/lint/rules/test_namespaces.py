@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart.config.cases import Case
-from chartproof.lint.options import LintOptions
-from chartproof.lint.run import lint
+from chartproof.lint.run import LintOptions
+from tests.chartproof.lint.unwaived import lint
 from tests.support.inline import found_in, write_chart
 
 NAMED = "kind: ConfigMap\nmetadata: {name: a, namespace: shop}"
