@@ -1,7 +1,6 @@
 """A chart on disk, read once."""
 
 import json
-import shlex
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -16,7 +15,7 @@ from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
-from chartproof.chart.source.downloads import describe_outdated, find_archive
+from chartproof.chart.source.downloads import check_downloads, find_archive
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, strip_external_refs
@@ -70,7 +69,7 @@ class Chart:
         try:
             source = loader.load(path) if path.is_dir() else None
             if source and not as_is:
-                _check_downloads(source)
+                check_downloads(source)
             archive = source.archive if source else helm_sdk.pack(path)
             chart = cls(path, archive, helm_sdk.metadata(archive), source)
             return _remove_external_refs(chart if as_is else _chart_to_render(chart))
@@ -284,12 +283,6 @@ def _chart_to_render(chart: Chart) -> Chart:
     archive = helm_sdk.pack(download)
     # Settings are read from `path`, so the published chart's own masks and cases have no effect.
     return Chart(chart.path, archive, helm_sdk.metadata(archive), download=download)
-
-
-def _check_downloads(source: loader.Source) -> None:
-    advice = f"run `chartproof dependencies {shlex.quote(str(source.folder))}`"
-    if problems := [f"{problem}: {advice}" for problem in describe_outdated(source)]:
-        raise InputError("\n".join(problems))
 
 
 def _local_folders(name: str, source: loader.Source | None) -> Iterator[str]:

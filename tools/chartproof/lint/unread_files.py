@@ -1,11 +1,11 @@
 """Findings about the files that Helm reads differently from chartproof."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import environments_of
 from chartproof.chart.config.unused_files import CI_ADVICE, unused_in_ci, unused_values_files
-from chartproof.chart.source.loader import Source
 from chartproof.errors import InputError
 from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, Severity
@@ -30,8 +30,8 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
     These are files that git ignores but .helmignore doesn't, `file://` dependencies whose copy in
     charts/ may differ from their source, environments that can't be checked, and unused files.
     """
-    yield from unchecked_environments(chart)
     if chart.source or chart.download:
+        yield from _unchecked_environments(chart)
         yield from _unused_files(chart)
     if chart.source is None:
         return
@@ -42,50 +42,43 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
         largest = max(rendered or ignored, key=ignored.__getitem__)
         others = f" and {len(ignored) - 1:,} more" if len(ignored) > 1 else ""
         size = sum(ignored.values())
-        yield Finding(
+        message = (
             f"git ignores {largest}{others} ({size // 1024:,} KiB), which `helm install` would read"
-            " but chartproof doesn't: add to .helmignore, or commit",
-            Severity.WARNING if rendered or size > _LARGE_BYTES else Severity.NOTE,
-            CHART_LOADS.id,
-            template=str(chart.path / largest),
+            " but chartproof doesn't: add to .helmignore, or commit"
         )
+        yield _finding(chart.path / largest, message, warns=bool(rendered) or size > _LARGE_BYTES)
 
     for name in chart.source.stale:
-        yield Finding(
-            f"{name} is read from its copy in charts/, which may be older than its source",
-            Severity.NOTE,
-            CHART_LOADS.id,
-            template=str(chart.path / "Chart.yaml"),
-        )
-    yield from _differing_copies(chart.source)
+        message = f"{name} is read from its copy in charts/, which may be older than its source"
+        yield _finding(chart.path / "Chart.yaml", message)
+
+    for local in chart.source.walk():
+        for name in local.differing:
+            message = (
+                f"the copy of {name} in charts/ differs from its source. `helm install` would read"
+                " the copy, but chartproof reads the source: rebuild or delete the copy"
+            )
+            yield _finding(local.folder / "Chart.yaml", message, warns=True)
 
 
-def unchecked_environments(chart: Chart) -> Iterator[Finding]:
+def _unchecked_environments(chart: Chart) -> Iterator[Finding]:
     """Report encrypted environments, and patterns that match no file. Raises InputError."""
-    if not (chart.source or chart.download):
-        return
-
     environments = environments_of(chart.path)
     for file in environments.encrypted():
-        message = "this environment is encrypted, so it isn't checked"
-        yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
+        yield _finding(file, "this environment is encrypted, so it isn't checked")
 
     for node in environments.unmatched():
         # A repository-wide pattern gets only a note: some charts may have no environments.
         is_own = node.file.parent.resolve() == chart.path.resolve()
-        yield Finding(
-            f"{node.string()} matches no file; expected a path from {chart.path} to environments",
-            Severity.WARNING if is_own else Severity.NOTE,
-            CHART_LOADS.id,
-            template=str(node.file),
-            line=node.line,
-        )
+        expected = f"expected a path from {chart.path} to environments"
+        message = f"{node.string()} matches no file; {expected}"
+        yield _finding(node.file, message, warns=is_own, line=node.line)
 
 
 def _unused_files(chart: Chart) -> Iterator[Finding]:
     values_files = unused_values_files(chart.path) if chart.download else []
     for file in values_files:
-        yield Finding(_UNTESTED, Severity.WARNING, CHART_LOADS.id, template=str(file))
+        yield _finding(file, _UNTESTED, warns=True)
 
     try:
         in_ci = unused_in_ci(chart.path)
@@ -94,18 +87,10 @@ def _unused_files(chart: Chart) -> Iterator[Finding]:
 
     for file in in_ci:
         if file not in values_files:  # Only a note, because ci/ may hold other tools' YAML.
-            message = f"no case uses this file, so it isn't tested.\n{CI_ADVICE}"
-            yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
+            yield _finding(file, f"no case uses this file, so it isn't tested.\n{CI_ADVICE}")
 
 
-def _differing_copies(source: Source) -> Iterator[Finding]:
-    for dependency in source.dependencies.values():
-        yield from _differing_copies(dependency)
-    for name in source.differing:
-        yield Finding(
-            f"the copy of {name} in charts/ differs from its source. `helm install` would read the"
-            " copy, but chartproof reads the source: rebuild or delete the copy",
-            Severity.WARNING,
-            CHART_LOADS.id,
-            template=str(source.folder / "Chart.yaml"),
-        )
+def _finding(file: Path, message: str, *, warns: bool = False, line: int | None = None) -> Finding:
+    """Create a note about a file, or a warning."""
+    severity = Severity.WARNING if warns else Severity.NOTE
+    return Finding(message, severity, CHART_LOADS.id, template=str(file), line=line)

@@ -60,12 +60,16 @@ def outdated_archives(source: Source) -> dict[str, str]:
     return problems
 
 
-def describe_outdated(source: Source) -> Iterator[str]:
-    """Yield a line for each outdated subchart of a chart and of its `file://` dependencies."""
-    for problem in outdated_archives(source).values():
-        yield f"{source.folder / 'charts'}: {problem}"
-    for dependency in source.dependencies.values():
-        yield from describe_outdated(dependency)
+def check_downloads(source: Source) -> None:
+    """Raise InputError for the outdated subcharts of a chart and of its `file://` dependencies."""
+    advice = f"run `chartproof dependencies {shlex.quote(str(source.folder))}`"
+    problems = [
+        f"{local.folder / 'charts'}: {problem}: {advice}"
+        for local in source.walk()
+        for problem in outdated_archives(local).values()
+    ]
+    if problems:
+        raise InputError("\n".join(problems))
 
 
 def find_archive(source: Source, setting: Node) -> Path:

@@ -65,6 +65,12 @@ class Source:
     Copies that git ignores don't count.
     """
 
+    def walk(self) -> Iterator[Source]:
+        """Yield this folder, and then its `file://` dependencies at any depth."""
+        yield self
+        for dependency in self.dependencies.values():
+            yield from dependency.walk()
+
 
 def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     """Read a chart's folder, and the folders of its `file://` dependencies. Raises InputError.

@@ -74,13 +74,10 @@ def _own_subcharts(source: Source) -> Iterator[str]:
     `Chart.local_charts` lacks two kinds: a subchart whose folder has another name, and a `file://`
     dependency that is only present as an archive.
     """
-    yield from source.stale
-    for name, dependency in source.dependencies.items():
-        yield name
-        yield from _own_subcharts(dependency)
-
-    for file in filter(_SUBCHART_YAML.fullmatch, source.files):
-        yield str(read_metadata((source.folder / file).parent).get("name"))
+    for local in source.walk():
+        yield from (*local.stale, *local.dependencies)
+        for file in filter(_SUBCHART_YAML.fullmatch, local.files):
+            yield str(read_metadata((local.folder / file).parent).get("name"))
 
 
 def folder_of(name: str) -> str:

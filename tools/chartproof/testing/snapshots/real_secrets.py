@@ -1,12 +1,9 @@
 """Recognizing a chart that may render what its repository stores encrypted."""
 
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import environments_of
-from chartproof.chart.source.loader import Source
 from chartproof.encryption import find_decrypted
 
 _RENDERED = re.compile(r"(?:^|/)(?:templates/|values\.yaml$)")
@@ -19,7 +16,7 @@ def may_render_real_secrets(chart: Chart) -> bool:
     if chart.download or not chart.source:
         return False
 
-    names = dict(_names_by_file(chart.source))
+    names = {local.folder / name: name for local in chart.source.walk() for name in local.files}
     decrypted = find_decrypted([*names])
     if any(_RENDERED.search(names[file]) for file in decrypted):
         return True
@@ -28,11 +25,3 @@ def may_render_real_secrets(chart: Chart) -> bool:
         return False
     rendered = (text for name, text in chart.files.items() if _RENDERED.search(name))
     return any(map(_FILES_OBJECT.search, rendered))
-
-
-def _names_by_file(source: Source) -> Iterator[tuple[Path, str]]:
-    """Yield the files of a chart and of its `file://` dependencies, with their relative names."""
-    for name in source.files:
-        yield source.folder / name, name
-    for dependency in source.dependencies.values():
-        yield from _names_by_file(dependency)
