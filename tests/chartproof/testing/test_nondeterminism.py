@@ -11,7 +11,7 @@ from chartproof.testing.snapshots.nondeterminism import (
     random_fields,
     suggest_masks,
 )
-from chartproof.testing.snapshots.texts import render_snapshots
+from chartproof.testing.snapshots.texts import render_case
 from tests.support.inline import write_chart
 
 TEMPLATES = """\
@@ -84,7 +84,7 @@ def test_name_with_random_suffix_is_masked_in_object_and_file_name(random_chart:
     mask = Mask("Job/a-*", ("/metadata/name", "/spec"))
     assert missing(chart) == [mask]
     assert missing(chart, mask) == []
-    ((name, text),) = render_snapshots(chart, masks=(mask,)).items()
+    ((name, text),) = render_case(chart, Case("it", masks=(mask,))).items()
     assert (name, text.text.count("<masked>")) == ("a-job.yaml", 2)
 
 

@@ -6,10 +6,10 @@ from textwrap import dedent
 
 import pytest
 
-from chartproof import Chart
+from chartproof import Case, Chart
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.testing.snapshots.files import Texts
-from chartproof.testing.snapshots.texts import render_snapshots
+from chartproof.testing.snapshots.texts import render_case
 from tests.support.inline import write_chart
 
 
@@ -24,7 +24,7 @@ def snapshots(folder: Path, *manifests: str) -> Texts:
     """Write each manifest to its own template, and return the chart's snapshots."""
     for number, manifest in enumerate(manifests):
         (folder / "templates" / f"{number}.yaml").write_text(manifest)
-    return render_snapshots(Chart.load(folder))
+    return render_case(Chart.load(folder), Case("it"))
 
 
 def manifest(kind: str, name: str, namespace: str = "", api: str = "v1") -> str:
@@ -157,7 +157,9 @@ def shop(tmp_path: Path) -> Chart:
 
 
 def test_snapshots_use_the_given_values_and_options(shop: Chart) -> None:
-    found = render_snapshots(shop, GIVEN, RenderOptions(namespace="data", release="ours"))
+    found = render_case(
+        shop, Case("it", inline=GIVEN, options=RenderOptions(namespace="data", release="ours"))
+    )
     assert list(found) == ["login-secret.yaml"]
     text = found["login-secret.yaml"].text
     assert "  name: ours-login\n" in text
@@ -171,7 +173,7 @@ def test_only_objects_that_helm_installs_have_snapshots(tmp_path: Path) -> None:
         "templates/other.yaml": job.replace("NAME", "other").replace("HOOK", "helm.sh/hook: never"),
         "templates/list.yaml": "{apiVersion: v1, kind: List, items: [{}, {kind: Job}]}\n",
     }
-    assert sorted(render_snapshots(write_chart(tmp_path, files))) == [
+    assert sorted(render_case(write_chart(tmp_path, files), Case("it"))) == [
         "job.yaml",
         "known-job.yaml",
     ]
@@ -179,4 +181,4 @@ def test_only_objects_that_helm_installs_have_snapshots(tmp_path: Path) -> None:
 
 def test_crd_file_with_only_a_comment_has_no_snapshot(tmp_path: Path) -> None:
     files = {"templates/all.yaml": "# none\n", "crds/all.yaml": "# none yet\n"}
-    assert render_snapshots(write_chart(tmp_path, files)) == {}
+    assert render_case(write_chart(tmp_path, files), Case("it")) == {}

@@ -59,7 +59,7 @@ def explain(
             yield from _crd_changes(old, new.text, release)
             continue
 
-        objects = manifests.get(file.removesuffix(".yaml"), ())
+        objects = manifests.get(file.removesuffix(".yaml"), [])
         is_traceable = len(objects) == 1 and objects[0].text.count("\n") <= _MAX_TRACED_LINES
         found = [
             (path, diff, _identify(path, diff, renames)) for path, diff in edits(old, new.text)
@@ -146,11 +146,7 @@ def cause(manifest: Manifest, path: FieldPath, start: Path) -> str | None:
     if line is None:
         return None
 
-    chart = manifest.chart
-    source = next(
-        (text for name, text in chart.templates.items() if chart.locate(name) == file), ""
-    )
-    lines = source.splitlines()
+    lines = manifest.chart.template_at(file).splitlines()
     text = lines[line - 1] if line <= len(lines) else ""
 
     values = dict.fromkeys(match.removeprefix(".") for match in _VALUE.findall(text))

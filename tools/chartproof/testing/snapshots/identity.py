@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from chartproof.chart.config.cases import Mask
@@ -26,7 +26,7 @@ class Identity(NamedTuple):
     """`core` for the unnamed core group."""
 
     @classmethod
-    def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
+    def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask]) -> Identity:
         """Identify a manifest. If its name is masked, use the fixed part of the mask's pattern."""
         short_name, name = manifest.short_name, manifest.name
         stable_name = manifest.shortened(without_checksum(name))
@@ -41,33 +41,30 @@ class Identity(NamedTuple):
         return cls(short_name, stable_name, manifest.kind, name, manifest.namespace, api_group)
 
 
-def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
-    """Return each object's file name without the suffix, such as `broker-statefulset`.
+def group_by_file[Item](
+    items: Sequence[Item], identities: Sequence[Identity]
+) -> dict[str, list[Item]]:
+    """Group objects by their file name without the suffix, such as `broker-statefulset`.
 
     Collisions are resolved with the name's checksum, the full name, the namespace or the API group.
     Exact duplicates share a file.
     """
-    identities = tuple(_without_checksums(identities))
+    identities = [*_without_checksums(identities)]
 
     by_short_name = defaultdict(set)
     for identity in identities:
         by_short_name[identity.short_name.lower(), identity.kind].add(identity)
 
-    return tuple(
-        _file_name(identity, among=by_short_name[identity.short_name.lower(), identity.kind])
-        for identity in identities
-    )
-
-
-def by_file_name(
-    manifests: Sequence[Manifest], masks: Sequence[Mask] = ()
-) -> Mapping[str, Sequence[Manifest]]:
-    """Group objects by file name, without the suffix."""
     files = defaultdict(list)
-    names = file_names(tuple(Identity.from_manifest(manifest, masks) for manifest in manifests))
-    for name, manifest in zip(names, manifests, strict=True):
-        files[name].append(manifest)
+    for item, identity in zip(items, identities, strict=True):
+        similar = by_short_name[identity.short_name.lower(), identity.kind]
+        files[_file_name(identity, among=similar)].append(item)
     return files
+
+
+def by_file_name(manifests: Sequence[Manifest], masks: Sequence[Mask]) -> dict[str, list[Manifest]]:
+    """Group manifests by file name, without the suffix."""
+    return group_by_file(manifests, [Identity.from_manifest(it, masks) for it in manifests])
 
 
 def _without_checksums(identities: Sequence[Identity]) -> Iterator[Identity]:

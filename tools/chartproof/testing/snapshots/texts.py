@@ -1,14 +1,13 @@
 """Rendering a case into snapshot files."""
 
-from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 lazy from hashlib import sha256
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case, Mask
-from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.masks import masked, matching_paths
 from chartproof.chart.rendering.pinning import Draw, render_pinned
@@ -18,7 +17,7 @@ from chartproof.kubernetes.crds import CRD
 from chartproof.paths import dig, map_scalars
 from chartproof.testing.snapshots.downloads import Downloads
 from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
-from chartproof.testing.snapshots.identity import Identity, file_names
+from chartproof.testing.snapshots.identity import Identity, group_by_file
 from chartproof.testing.snapshots.versions import without_app_version_label, without_version_labels
 from chartproof.testing.snapshots.writer import to_yaml
 
@@ -36,63 +35,32 @@ def render_case(
     downloads: Downloads | None = None,
     reread: Reread | None = None,
 ) -> Texts:
-    """Render a case's snapshots. A case that fails as expected has none.
-
-    Raises the same errors as `render_snapshots`, or ChartproofError if an expected failure doesn't
-    occur.
-    """
-    if case.expected_failure is None:
-        return render_snapshots(
-            chart, case.values, case.options, case.masks, app_version, draw, downloads, reread
-        )
-
-    failure = None
-    try:
-        render_snapshots(chart, case.values, case.options)
-    except ChartproofError as error:
-        failure = str(error)
-
-    if mismatch := case.failure_mismatch(failure):
-        raise ChartproofError(mismatch)
-    return {}
-
-
-def render_snapshots(
-    chart: Chart,
-    values: Mapping[str, Any] | None = None,
-    options: RenderOptions | None = None,
-    masks: tuple[Mask, ...] = (),
-    app_version: str = "",
-    draw: Draw | None = None,
-    downloads: Downloads | None = None,
-    reread: Reread | None = None,
-) -> Texts:
-    """Render a chart and return its snapshots by file name.
+    """Return a case's snapshots by file name. A case that fails as expected has none.
 
     Objects with the same file name become documents in that file. A version label that equals
     `app_version` becomes a placeholder, and a `draw` gives random functions fixed results. The
     long files and version labels of `downloads` become placeholders too. Raises the same errors as
-    `render`, or ManifestError.
+    `render`, ManifestError, or ChartproofError if an expected failure doesn't occur.
     """
-    values, options = values or {}, options or RenderOptions()
+    if case.expected_failure is not None:
+        _check_failure(chart, case)
+        return {}
+
     if draw:
-        release = render_pinned(chart, values, options, draw)
+        release = render_pinned(chart, case.values, case.options, draw)
     else:
-        release = render(chart, values, options)
+        release = render(chart, case.values, case.options)
 
     def serialize(documents: Sequence[Manifest]) -> list[_Serialized]:
         read = map(reread, documents) if reread else documents
-        return [entry for it in read for entry in _serialize(it, masks, app_version, downloads)]
+        return [
+            entry for it in read for entry in _serialize(it, case.masks, app_version, downloads)
+        ]
 
     objects = serialize(release.documents)
-
-    files = defaultdict(list)
-    names = file_names(tuple(entry.identity for entry in objects))
-    for name, serialized in zip(names, objects, strict=True):
-        files[f"{name}.yaml"].append(serialized)
-
+    files = group_by_file(objects, [entry.identity for entry in objects])
     snapshots = {
-        name: _snapshot("---\n".join(entry.text for entry in group), group)
+        f"{name}.yaml": _snapshot("---\n".join(entry.text for entry in group), group)
         for name, group in files.items()
     }
     if crds := serialize(release.crds):
@@ -100,6 +68,18 @@ def render_snapshots(
     if notes := release.notes.strip():
         snapshots[NOTES] = Text("\n".join([*notes.splitlines(), ""]), ["NOTES.txt"])
     return snapshots
+
+
+def _check_failure(chart: Chart, case: Case) -> None:
+    """Raise ChartproofError unless a case fails as it expects."""
+    failure = None
+    try:
+        render_case(chart, replace(case, expected_failure=None, masks=()))
+    except ChartproofError as error:
+        failure = str(error)
+
+    if mismatch := case.failure_mismatch(failure):
+        raise ChartproofError(mismatch)
 
 
 class _Serialized(NamedTuple):
