@@ -44,13 +44,6 @@ class _Upgrade:
     withheld: Sequence[str]
 
 
-@dataclass(frozen=True)
-class _NotCompared:
-    """Why a chart's old version can't be loaded, now or later."""
-
-    reason: str
-
-
 def is_one_pair(references: Sequence[str]) -> bool:
     """Return whether the arguments are OLD and NEW of one chart."""
     if len(references) != 2:
@@ -108,7 +101,7 @@ def diff_repository(
         results = dict(selection.run(compare))
 
     upgrades = {chart: it for chart, it in results.items() if isinstance(it, _Upgrade)}
-    not_compared = {chart: it for chart, it in results.items() if isinstance(it, _NotCompared)}
+    not_compared = {chart: it for chart, it in results.items() if isinstance(it, str)}
     for chart, upgrade in upgrades.items():
         for error in upgrade.withheld:
             echo(f"{chart}: {error}", err=True)
@@ -168,7 +161,8 @@ def _compare(
     chart: Path,
     *,
     strict: bool,
-) -> _Upgrade | _NotCompared:
+) -> _Upgrade | str:
+    """Return a chart's upgrade, or why its old version can't be loaded, now or later."""
     new = Chart.load(chart)
     try:
         old = load_checked_out(tree, earlier[chart], revision)
@@ -177,7 +171,7 @@ def _compare(
             raise
         all_cases(chart)  # The new side's own mistakes must still fail.
         # The further lines can quote a file, and so a password.
-        return _NotCompared(f"the old version can't be loaded: {str(error).splitlines()[0]}")
+        return f"the old version can't be loaded: {str(error).splitlines()[0]}"
 
     verdict = compare_charts(old, new, chosen)
     text = _format(verdict, output, limit)
@@ -197,13 +191,13 @@ def _format(verdict: Verdict, output: str, limit: int) -> str:
 
 def _print_json(
     upgrades: Mapping[Path, _Upgrade],
-    not_compared: Mapping[Path, _NotCompared],
+    not_compared: Mapping[Path, str],
     unpaired: Mapping[str, Sequence[str]],
 ) -> None:
     compared = [
         {"path": str(chart), **json.loads(upgrade.text)} for chart, upgrade in upgrades.items()
     ]
-    reasons = [{"path": str(chart), "reason": it.reason} for chart, it in not_compared.items()]
+    reasons = [{"path": str(chart), "reason": reason} for chart, reason in not_compared.items()]
     report = {"compared": compared, "notCompared": reasons, **unpaired}
     echo(json.dumps(report, indent=2, ensure_ascii=False))
 
@@ -222,7 +216,7 @@ def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output
 
 def _summary(
     upgrades: Mapping[Path, _Upgrade],
-    not_compared: Mapping[Path, _NotCompared],
+    not_compared: Mapping[Path, str],
     unpaired: Mapping[str, Sequence[str]],
     selection: Selection,
 ) -> Iterator[str]:
@@ -231,8 +225,8 @@ def _summary(
         yield f"version too low: {', '.join(too_low)}"
     if blocked := [str(chart) for chart, upgrade in upgrades.items() if upgrade.status == BLOCKED]:
         yield f"{BLOCKED}: {', '.join(blocked)}"
-    for chart, result in not_compared.items():
-        yield f"{NOT_COMPARED}: {chart}, because {result.reason}"
+    for chart, reason in not_compared.items():
+        yield f"{NOT_COMPARED}: {chart}, because {reason}"
 
     statuses = Counter(upgrade.status for upgrade in upgrades.values())
     labels = map(str, (BLOCKED, Level.MAJOR, Level.MINOR, Level.PATCH))
