@@ -9,15 +9,8 @@ from chartproof.paths import FieldPath, Item, format_path, name_of
 Sides = tuple[Mapping[Any, Any], Mapping[Any, Any]]
 """The children of the old and the new node, by key."""
 
-
-class _Missing:
-    """The placeholder for a field that one side doesn't have."""
-
-    def __repr__(self) -> str:
-        return "nothing"
-
-
-MISSING = _Missing()
+MISSING = sentinel("MISSING", repr="nothing")
+"""The placeholder for a field that one side doesn't have."""
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,6 @@ from math import inf
 from typing import Any
 
 from jsonschema import Draft202012Validator
-from jsonschema.exceptions import ValidationError
 from jsonschema.validators import validator_for
 
 from chartproof.chart.values import merge
@@ -318,12 +317,9 @@ def _format_value(value: Any) -> str:
 def _accepts(validator: Any, default: Any, value: Any) -> bool:
     is_merged = isinstance(default, Mapping) and isinstance(value, Mapping)
     try:
-        validator.validate(merge(default, value) if is_merged else value)
-    except ValidationError:
-        return False
+        return bool(validator.is_valid(merge(default, value) if is_merged else value))
     except Exception:  # An unresolvable reference accepts anything.
         return True
-    return True
 
 
 def _mentioned_values(node: Any) -> Iterator[Any]:
