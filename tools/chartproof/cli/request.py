@@ -2,7 +2,7 @@
 
 from argparse import ArgumentParser, Namespace
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -10,7 +10,7 @@ from chartproof.chart.helm.options import RenderOptions
 from chartproof.cli import options
 from chartproof.errors import InputError
 lazy from chartproof.chart.chart import check_chart_path
-lazy from chartproof.chart.config.cases import Case
+lazy from chartproof.chart.config.cases import Case, with_options
 lazy from chartproof.chart.config.file import all_cases, base_case, check_files
 lazy from chartproof.chart.config.unittest_suites import find_case
 lazy from chartproof.chart.values import Override, parse_overrides
@@ -44,12 +44,12 @@ class Request:
         else:
             base = base_case(chart, "given values")
             check_files(chart, [base])
-        return with_options(base.with_values(self.files, self.sets), self.render_options)
+        return with_options(base.with_values(self.files, self.sets), **self.render_options)
 
     def cases(self, chart: Path) -> list[Case]:
         """Return the command line's case, or else all of the chart's cases. Raises InputError."""
         if not self.has_values:
-            return [with_options(case, self.render_options) for case in all_cases(chart)]
+            return [with_options(case, **self.render_options) for case in all_cases(chart)]
 
         case = self.case(chart)
         if case.is_partial:
@@ -58,11 +58,6 @@ class Request:
                 " helm-unittest; to lint its values, pass them with --values or --set"
             )
         return [case]
-
-
-def with_options(case: Case, overrides: Mapping[str, Any]) -> Case:
-    """Override a case's render options."""
-    return replace(case, options=replace(case.options, **overrides))
 
 
 def add_request(parser: ArgumentParser) -> None:

@@ -105,6 +105,11 @@ class Case:
         return None
 
 
+def with_options(case: Case, **changes: Any) -> Case:
+    """Return a case with some of its render options replaced."""
+    return replace(case, options=replace(case.options, **changes))
+
+
 def ci_cases(
     folder: Path, has_other_use: Callable[[Path], bool] = lambda _: False
 ) -> dict[str, Case]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.config.cases import Case, Mask
+from chartproof.chart.config.cases import Case, Mask, with_options
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
 from chartproof.paths import dig, parse_pointer
@@ -109,7 +109,7 @@ def _add_objects(case: Case, node: Node) -> Case:
     bodies = [body for item in node.each() for body in _read_objects(item)]
     objects = (*case.options.objects, *(json.dumps(body, sort_keys=True) for body in bodies))
     files = [_find_file(item) for item in node.each() if not isinstance(item.value, dict)]
-    return replace(_with_options(case, objects=objects), object_files=(*case.object_files, *files))
+    return replace(with_options(case, objects=objects), object_files=(*case.object_files, *files))
 
 
 def _read_objects(node: Node) -> Iterator[Mapping[str, Any]]:
@@ -129,18 +129,14 @@ def _read_objects(node: Node) -> Iterator[Mapping[str, Any]]:
         yield body
 
 
-def _with_options(case: Case, **changes: Any) -> Case:
-    return replace(case, options=replace(case.options, **changes))
-
-
 SETTINGS: Mapping[str, Setting] = {
     "values": _add_values,
     "set": _add_sets,
-    "release": lambda case, node: _with_options(case, release=node.string()),
-    "namespace": lambda case, node: _with_options(case, namespace=node.string()),
-    "kubeVersion": lambda case, node: _with_options(case, kube_version=node.version()),
-    "apiVersions": lambda case, node: _with_options(case, api_versions=node.strings()),
-    "upgrade": lambda case, node: _with_options(case, is_upgrade=node.flag()),
+    "release": lambda case, node: with_options(case, release=node.string()),
+    "namespace": lambda case, node: with_options(case, namespace=node.string()),
+    "kubeVersion": lambda case, node: with_options(case, kube_version=node.version()),
+    "apiVersions": lambda case, node: with_options(case, api_versions=node.strings()),
+    "upgrade": lambda case, node: with_options(case, is_upgrade=node.flag()),
     "objects": _add_objects,
     "expectFailure": lambda case, node: replace(case, expected_failure=node.string()),
     "masks": lambda case, node: replace(case, masks=read_masks(node)),

@@ -19,7 +19,7 @@ from chartproof.chart.case_generation.changes import (
 from chartproof.chart.case_generation.goals import changes_for, combine
 from chartproof.chart.case_generation.search import Search, failure_key, generate, render_error
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.cases import Case
+from chartproof.chart.config.cases import Case, with_options
 from chartproof.chart.config.unittest_suites import suite_cases
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.reach import Reach
@@ -109,9 +109,7 @@ class ExtraCases:
 
     def unreached(self) -> list[Lines]:
         """Return the changed lines that none of the cases tried so far reaches."""
-        upgrades = [
-            replace(case, options=replace(case.options, is_upgrade=True)) for case in self._tried
-        ]
+        upgrades = [with_options(case, is_upgrade=True) for case in self._tried]
         return [
             *self._new_lines.unreached(upgrades, is_old=False),
             *self._old_lines.unreached(self._tried, is_old=True),
