@@ -160,7 +160,7 @@ class Chart:
 
         if files == self.contents:
             return self
-        return replace(self, archive=pack_files(files.items()), originals=self.files)
+        return with_files(self, files, originals=self.files)
 
     def locate(self, name: str) -> Path:
         """Convert Helm's name for a file, `<chart name>/templates/...`, to its path on disk."""
@@ -261,6 +261,11 @@ class Chart:
         return load_case(self.path, name)
 
 
+def with_files(chart: Chart, files: Files, **changes: Any) -> Chart:
+    """Return a chart with these files added or replaced, and with `changes` to its other fields."""
+    return replace(chart, archive=pack_files({**chart.contents, **files}.items()), **changes)
+
+
 def _chart_to_render(chart: Chart) -> Chart:
     """Return the published chart if `chart` is a values folder, and otherwise `chart` itself."""
     is_library = chart.metadata.get("type") == "library"
@@ -320,7 +325,7 @@ def _remove_external_refs(chart: Chart) -> Chart:
 
     if not refs:
         return chart
-    return replace(chart, archive=pack_files(files.items()), external_refs=refs)
+    return with_files(chart, files, external_refs=refs)
 
 
 def check_chart_path(path: Path) -> None:

@@ -9,8 +9,7 @@ from dataclasses import replace
 from functools import lru_cache
 
 from chartproof import yamlio
-from chartproof.chart.chart import Chart
-from chartproof.chart.helm.archive import pack_files
+from chartproof.chart.chart import Chart, with_files
 from chartproof.comparison import FieldChange
 from chartproof.diff.cases.upgrade import Upgrade, compare_installs, render_parsed
 from chartproof.diff.change import Change
@@ -73,10 +72,10 @@ def _with_versions_of(new: Chart, old: Chart) -> Chart:
     if all(metadata["version"] == versions[name] for name, metadata in files.items()):
         return old
 
-    contents = dict(old.contents)
+    contents = {}
     for name, metadata in files.items():
         # Helm ignores the alias and the condition of a subchart whose version doesn't fit.
         needs = [{**it, "version": ">=0.0.0-0"} for it in metadata.get("dependencies") or []]
         bumped = {**metadata, "version": versions[name], "dependencies": needs}
         contents[name] = yamlio.dump(bumped).encode()
-    return replace(old, archive=pack_files(contents.items()))
+    return with_files(old, contents)

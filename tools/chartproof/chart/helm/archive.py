@@ -4,15 +4,13 @@ import gzip
 import io
 import re
 import tarfile
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
 _SCHEMA = re.compile(r"[^/]+(?:/charts/[^/]+)*/values\.schema\.json")
 _END = bytes(2 * tarfile.BLOCKSIZE)
 Files = Mapping[str, bytes]
 """File contents by name, in archive order."""
-FileChange = Callable[[str, bytes], bytes | None]
-"""Takes a file's name and content, and returns new content, or None to drop the file."""
 
 
 class _Packed(bytes):
@@ -24,12 +22,6 @@ class _Packed(bytes):
 def is_schema(name: str) -> bool:
     """Return whether a file is the schema of the chart's values, or of a subchart's."""
     return _SCHEMA.fullmatch(name) is not None
-
-
-def repack(files: Files, change: FileChange) -> bytes:
-    """Pack files after applying `change` to each."""
-    changed = ((name, change(name, content)) for name, content in files.items())
-    return pack_files((name, content) for name, content in changed if content is not None)
 
 
 def add_file(archive: bytes, path: str, content: bytes) -> bytes:

@@ -15,8 +15,7 @@ from itertools import count
 from typing import Any
 lazy from importlib.resources import files
 
-from chartproof.chart.chart import Chart
-from chartproof.chart.helm.archive import pack_files
+from chartproof.chart.chart import Chart, with_files
 from chartproof.chart.helm.helm_sdk import ValuesRefusedError
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.release import Release
@@ -146,8 +145,7 @@ def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
         for action in for_tpl
         if (pinned := rewriter.rewrite(action)) != action
     }
-    contents = {**rewritten.contents, f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)}
-    return replace(rewritten, archive=pack_files(contents.items()))
+    return with_files(rewritten, {f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)})
 
 
 @lru_cache(maxsize=8)

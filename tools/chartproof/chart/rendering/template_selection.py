@@ -5,7 +5,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
-from chartproof.chart.chart import Chart
+from chartproof.chart.chart import Chart, with_files
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.templates.includes import is_partial
@@ -53,5 +53,4 @@ def influence_in(chart: Chart, cases: Iterable[Case]) -> Influence:
 
 def skipping(chart: Chart, templates: Collection[str]) -> Chart:
     """Return a chart in which these templates render nothing. Its `files` still have their text."""
-    contents = {**chart.contents, **dict.fromkeys(templates, b"")}
-    return replace(chart, archive=pack_files(contents.items()), originals=chart.files)
+    return with_files(chart, dict.fromkeys(templates, b""), originals=chart.files)

@@ -6,8 +6,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.chart import Chart
-from chartproof.chart.helm.archive import pack_files
+from chartproof.chart.chart import Chart, with_files
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError, ValuesError
@@ -134,5 +133,4 @@ def _problem(error: ChartproofError, chart: Chart) -> str:
 
 @lru_cache(maxsize=4)
 def _without_defaults(chart: Chart) -> Chart:
-    contents = {**chart.contents, f"{chart.name}/values.yaml": b""}
-    return replace(chart, archive=pack_files(contents.items()))
+    return with_files(chart, {f"{chart.name}/values.yaml": b""})

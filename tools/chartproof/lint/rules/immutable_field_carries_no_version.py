@@ -16,9 +16,8 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 
-from chartproof.chart.chart import Chart
+from chartproof.chart.chart import Chart, with_files
 from chartproof.chart.helm import helm_sdk
-from chartproof.chart.helm.archive import repack
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import EARLY, FIXED, render_pinned
@@ -123,12 +122,11 @@ def _immutable_objects(release: Release) -> Mapping[_Key, Manifest]:
 @lru_cache(maxsize=8)
 def _next_version(chart: Chart) -> Chart:
     """Return the chart with new versions for itself and its subcharts."""
-    changed = repack(chart.contents, _with_other_versions)
-    return replace(chart, archive=changed, metadata=helm_sdk.metadata(changed), originals=None)
-
-
-def _with_other_versions(name: str, content: bytes) -> bytes:
-    if not name.endswith("/Chart.yaml"):
-        return content
-    # Relax the constraints, so that the subcharts still match them.
-    return _DEPENDENCY_VERSION.sub(rb'\1: "*"', _CHART_VERSION.sub(rb"\1: 9876.5.4", content))
+    files = {
+        # Relax the constraints, so that the subcharts still match them.
+        name: _DEPENDENCY_VERSION.sub(rb'\1: "*"', _CHART_VERSION.sub(rb"\1: 9876.5.4", content))
+        for name, content in chart.contents.items()
+        if name.endswith("/Chart.yaml")
+    }
+    changed = with_files(chart, files, originals=None)
+    return replace(changed, metadata=helm_sdk.metadata(changed.archive))

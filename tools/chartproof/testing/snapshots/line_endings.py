@@ -5,10 +5,8 @@ explains a failure, and never lets a test pass.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
 
-from chartproof.chart.chart import Chart
-from chartproof.chart.helm.archive import repack
+from chartproof.chart.chart import Chart, with_files
 from chartproof.testing.snapshots.downloads import folder_of
 
 _CURE = (
@@ -37,10 +35,10 @@ def other_checkouts(chart: Chart) -> Iterator[tuple[Chart, str]]:
 
 
 def _with_ending(chart: Chart, ending: bytes) -> Chart:
-    def convert(name: str, content: bytes) -> bytes:
+    converted = {
+        name: content.replace(b"\r\n", b"\n").replace(b"\n", ending)
+        for name, content in chart.contents.items()
         # Git converts neither a binary file, nor the files in a downloaded archive.
-        if b"\0" in content or folder_of(name) not in chart.local_charts:
-            return content
-        return content.replace(b"\r\n", b"\n").replace(b"\n", ending)
-
-    return replace(chart, archive=repack(chart.contents, convert))
+        if b"\0" not in content and folder_of(name) in chart.local_charts
+    }
+    return with_files(chart, converted)

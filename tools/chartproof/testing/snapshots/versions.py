@@ -5,9 +5,8 @@ from dataclasses import replace
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.chart import Chart
+from chartproof.chart.chart import Chart, with_files
 from chartproof.chart.helm import helm_sdk
-from chartproof.chart.helm.archive import repack
 from chartproof.kubernetes.names import is_label_value
 from chartproof.paths import each, fields
 
@@ -18,11 +17,11 @@ _CHART_LABELS = ("helm.sh/chart", "chart")
 
 def with_pinned_version(chart: Chart) -> Chart:
     """Set the version of a chart, and of its `file://` dependencies, to `PINNED_VERSION`."""
-
-    def pin(name: str, content: bytes) -> bytes:
+    files = {}
+    for name, content in chart.contents.items():
         folder, _, file = name.rpartition("/")
         if folder not in chart.local_charts or file not in ("Chart.yaml", "requirements.yaml"):
-            return content
+            continue
 
         metadata = fields(yamlio.load(content.decode()))
         if file == "Chart.yaml":
@@ -30,10 +29,10 @@ def with_pinned_version(chart: Chart) -> Chart:
         for _, dependency in each(metadata, "dependencies"):
             if f"{folder}/charts/{dependency.get('name')}" in chart.local_charts:
                 dependency["version"] = PINNED_VERSION
-        return yamlio.dump(metadata).encode()
+        files[name] = yamlio.dump(metadata).encode()
 
-    archive = repack(chart.contents, pin)
-    return replace(chart, archive=archive, metadata=helm_sdk.metadata(archive))
+    pinned = with_files(chart, files)
+    return replace(pinned, metadata=helm_sdk.metadata(pinned.archive))
 
 
 def without_app_version_label(body: Mapping[str, Any], app_version: str) -> Mapping[str, Any]:
