@@ -22,7 +22,8 @@ if TYPE_CHECKING:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the options."""
-    settings.add_options(parser)
+    parser.addoption("--chartproof-update", action="store_true", help="update charts' snapshots")
+    parser.addini(settings.CHARTS, "folders of the charts under test", type="paths", default=[])
 
 
 def pytest_configure(config: pytest.Config) -> None:

@@ -2,7 +2,6 @@
 
 import errno
 import os
-from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
@@ -113,11 +112,9 @@ class Workspace:
         is_inside = self.clone is None or real.is_relative_to(self.clone)
         return real if is_inside and is_chart(real) else None
 
-    def entries(self, real_folder: Path) -> Iterator[Path]:
-        """Yield what a resolved folder contains, in order, without `.git`."""
-        for entry in sorted(real_folder.iterdir()):
-            if not _is_in_git_folder(Path(entry.name)):
-                yield entry
+    def entries(self, real_folder: Path) -> list[Path]:
+        """Return what a resolved folder contains, in order, without `.git`."""
+        return sorted(it for it in real_folder.iterdir() if not _is_in_git_folder(Path(it.name)))
 
     def is_ignored(self, real: Path) -> bool:
         """Return whether git ignores a resolved path.

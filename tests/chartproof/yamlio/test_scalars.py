@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from chartproof.chart.values import parse
+from chartproof.chart.helm.helm_sdk import parse_values
 from chartproof.testing.snapshots.writer import to_yaml
 from tests.support.helm import Helm
 from tests.support.inline import write_chart
@@ -44,14 +44,14 @@ def test_generated_forms_are_read_as_the_helm_cli_reads_them(helm: Helm, tmp_pat
 
 
 def test_generated_forms_are_read_as_the_sdk_reads_them() -> None:
-    assert by_form(yamlio.load(TABLE)) == by_form(parse(TABLE))
+    assert by_form(yamlio.load(TABLE)) == by_form(parse_values(TABLE))
 
 
 def test_text_that_looks_like_a_number_is_written_so_that_it_stays_text() -> None:
     texts = {"forms": FORMS}
 
-    assert parse(yamlio.dump(texts)) == texts
-    assert parse(to_yaml(texts)) == texts
+    assert parse_values(yamlio.dump(texts)) == texts
+    assert parse_values(to_yaml(texts)) == texts
 
 
 @pytest.mark.parametrize(

@@ -66,4 +66,4 @@ def test_key_is_found_in_the_last_document_that_has_it(path: str, line: int) -> 
 
 def test_dump_repeats_a_shared_value_instead_of_writing_an_alias() -> None:
     shared = {"a": 1}
-    assert yamlio.dump_sorted([shared, shared]) == "- a: 1\n- a: 1\n"
+    assert yamlio.dump([shared, shared]) == "- a: 1\n- a: 1\n"

@@ -17,7 +17,6 @@ from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
 from chartproof.chart.source.downloads import check_downloads, find_archive
 from chartproof.chart.templates.lexer import with_actions
-from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, strip_external_refs
 from chartproof.errors import InputError
 from chartproof.paths import fields
@@ -98,7 +97,7 @@ class Chart:
     @cached_property
     def own_values(self) -> dict[str, Any]:
         """The parsed values.yaml, including nulls but not the subcharts' defaults."""
-        return parse(self.files.get(f"{self.name}/values.yaml", ""))
+        return helm_sdk.parse_values(self.files.get(f"{self.name}/values.yaml", ""))
 
     @cached_property
     def schema(self) -> dict[str, Any] | None:

@@ -142,7 +142,7 @@ def read(file: Path) -> dict[str, Any]:
     text = yamlio.decode(content, file)
     yamlio.check_limits(text, file)
     try:
-        return parse(content.decode())
+        return helm_sdk.parse_values(content.decode())
     except helm_sdk.ValuesRefusedError as error:
         # Prefer our errors to Helm's, because they have the line and column.
         _check_separators(text, file)
@@ -156,11 +156,6 @@ def _check_separators(text: str, file: Path) -> None:
         column = match.start(1) - match.start() + 1
         problem = yamlio.Problem(line, column, "expected only a comment after ---")
         raise InputError(problem.format(file, text))
-
-
-def parse(text: str) -> dict[str, Any]:
-    """Parse the text of a values file. Later documents override earlier ones. Raises SdkError."""
-    return helm_sdk.parse_values(text)
 
 
 def set_values(values: Mapping[str, Any], override: Override) -> dict[str, Any]:

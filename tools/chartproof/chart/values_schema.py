@@ -33,9 +33,6 @@ class ExternalRef(NamedTuple):
     address: str
     path: FieldPath
 
-    def __str__(self) -> str:
-        return self.text
-
 
 def strip_external_refs(
     schema: Any,
@@ -125,11 +122,6 @@ def resolve(root: Schema, node: Schema) -> Schema:
             target = dig(target, int(token) if is_index else token)
         node = target if isinstance(target, Mapping) else {}
     return node
-
-
-def known_keys(schema: Schema, path: FieldPath) -> list[str]:
-    """List the properties that the schema declares at `path`."""
-    return list(fields(node_at(schema, path), "properties"))
 
 
 def node_at(schema: Schema, path: FieldPath) -> Schema:

@@ -74,7 +74,8 @@ class Resource:
         if self.kind == "Secret":  # A renamed Secret often has newly generated values.
             body.pop("stringData", None)
             body["data"] = sorted(map(str, fields(self.body, "data")))
-        return yamlio.dump_sorted(body).replace(self.manifest.name, "NAME").splitlines()
+        text = yamlio.dump(body, wraps=False, sorts=True)
+        return text.replace(self.manifest.name, "NAME").splitlines()
 
 
 @dataclass(frozen=True)

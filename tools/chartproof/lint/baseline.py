@@ -14,7 +14,7 @@ from chartproof.chart.config.near_misses import find_near_misses, refusal
 from chartproof.chart.config.node import Node
 from chartproof.errors import ProblemKind
 from chartproof.files import MAX_MIB, write
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.workspace import Workspace
 
 BASELINE_FILE = "chartproof-baseline.yaml"
@@ -82,13 +82,13 @@ class Baseline:
 
     def record(self, chart: Path, findings: Sequence[Finding]) -> None:
         """Replace a chart's entries with the errors and warnings among `findings`."""
-        failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
-        self._entries[self._relative_path(chart)] = sorted(map(self._to_entry, failing))
+        entries = map(self._to_entry, without_notes(findings))
+        self._entries[self._relative_path(chart)] = sorted(entries)
 
     def save(self) -> None:
         """Write the baseline, leaving out deleted charts. Delete the file if it has no entries."""
         body = {
-            chart: [_non_empty_fields(entry) for entry in entries]
+            chart: [{key: text for key, text in it._asdict().items() if text} for it in entries]
             for chart, entries in sorted(self._entries.items())
             if entries and (self._root / chart).exists()
         }
@@ -118,10 +118,6 @@ def _scope(finding: Finding) -> str:
     # Findings about invalid YAML in one file have much the same message, so only the case's name,
     # which lists its `--set` options, tells them apart.
     return finding.cases[0] if finding.kind is ProblemKind.INVALID_YAML else _GENERATED
-
-
-def _non_empty_fields(entry: Entry) -> dict[str, str]:
-    return {name: value for name, value in entry._asdict().items() if value}
 
 
 def _read_entry(node: Node) -> Entry:

@@ -1,7 +1,6 @@
 """Reads the CRDs from the files and folders given with `--crds`."""
 
 import re
-from collections.abc import Sequence
 from pathlib import Path
 
 from chartproof import yamlio
@@ -12,15 +11,11 @@ _SUFFIXES = (".yaml", ".yml", ".json")
 _SEPARATOR = re.compile(r"^---[ \t]*", re.MULTILINE)
 
 
-def read_crds(paths: Sequence[Path]) -> list[str]:
-    """Return the documents with CRDs in these files and folders, unparsed.
+def read_crds(path: Path) -> list[str]:
+    """Return the documents with CRDs in a file or folder, unparsed.
 
-    Raises InputError if a path is missing or has no CRD.
+    Raises InputError if the path is missing or has no CRD.
     """
-    return [document for path in paths for document in _documents(path)]
-
-
-def _documents(path: Path) -> list[str]:
     if not path.exists():
         raise InputError(f"--crds {path}: no such file or folder")
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.release import Release, cached_per_release
 from chartproof.chart.rendering.render import render
-from chartproof.chart.values import with_value
+from chartproof.chart.values import with_values
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.references import references
 from chartproof.paths import FieldPath, leaves
@@ -44,10 +44,7 @@ def _name_overrides(release: Release) -> dict[FieldPath, str]:
 @cached_per_release
 def _referenced_after_renaming(release: Release) -> list[str]:
     """Return the names that the release refers to once it is renamed, or [] if that fails."""
-    values = release.values
-    for path in _name_overrides(release):
-        values = with_value(values, path, _OTHER_NAME)
-
+    values = with_values(release.values, ((path, _OTHER_NAME) for path in _name_overrides(release)))
     options = replace(release.options, release=_OTHER_NAME)
     try:
         renamed = render(release.chart.without_schema, values, options)

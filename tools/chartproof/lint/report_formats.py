@@ -3,7 +3,7 @@
 import json
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import fields
 from pathlib import Path
 from typing import Any
@@ -121,15 +121,13 @@ def as_github(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
 
 def _annotation(finding: Finding) -> str:
     command = "notice" if finding.severity is Severity.NOTE else str(finding.severity)
-    properties = ",".join(f"{name}={value}" for name, value in _github_properties(finding))
-    return f"::{command} {properties}::{_escape_for_github(describe(finding))}"
-
-
-def _github_properties(finding: Finding) -> Iterator[tuple[str, str]]:
     properties = {"file": finding.template, "line": str(finding.line or ""), "title": finding.rule}
-    for name, value in properties.items():
-        if value:
-            yield name, _escape_for_github(value).replace(":", "%3A").replace(",", "%2C")
+    listed = ",".join(
+        f"{name}={_escape_for_github(value).replace(':', '%3A').replace(',', '%2C')}"
+        for name, value in properties.items()
+        if value
+    )
+    return f"::{command} {listed}::{_escape_for_github(describe(finding))}"
 
 
 def _escape_for_github(text: str) -> str:

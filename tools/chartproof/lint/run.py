@@ -110,7 +110,7 @@ def run_checks(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Rep
     Raises InputError for invalid options or files.
     """
     if options.crds:
-        chart = replace(chart, extra_crds=tuple(read_crds(options.crds)))
+        chart = replace(chart, extra_crds=tuple(chain.from_iterable(map(read_crds, options.crds))))
 
     progress.step("checking the written cases")
     outcomes = parallel_map(lambda case: _render_case(chart, case), cases)

@@ -46,7 +46,8 @@ def publish(
             _write_archives(folder, new)
         # Write the index last, so that it never lists a missing file.
         if unlisted := [archive for archive in new if _find_entry(index, archive) is None]:
-            write(folder / INDEX, yamlio.dump_sorted(_extend_index(index, unlisted, url)).encode())
+            extended = _extend_index(index, unlisted, url)
+            write(folder / INDEX, yamlio.dump(extended, wraps=False, sorts=True).encode())
     return outcomes
 
 

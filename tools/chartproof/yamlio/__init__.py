@@ -164,16 +164,10 @@ def check_limits(text: str, file: object) -> None:
         return
 
 
-def dump(body: Any, *, wraps: bool = True) -> str:
-    """Serialize one document, keeping the order of keys."""
+def dump(body: Any, *, wraps: bool = True, sorts: bool = False) -> str:
+    """Serialize one document. Keep the order of keys, unless it `sorts` them."""
     width = None if wraps else _UNLIMITED
-    text: str = yaml.dump(body, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=width)
-    return text
-
-
-def dump_sorted(body: Any) -> str:
-    """Serialize one document reproducibly, with sorted keys and no line wrapping."""
-    text: str = yaml.dump(body, Dumper=_Dumper, allow_unicode=True, width=_UNLIMITED)
+    text: str = yaml.dump(body, Dumper=_Dumper, sort_keys=sorts, allow_unicode=True, width=width)
     return text
 
 

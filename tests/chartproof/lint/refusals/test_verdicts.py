@@ -24,7 +24,7 @@ VALIDATING = (
 def messages(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[str]]:
     """Return the findings' messages for each row of verdicts.yaml."""
     chart = write_table(tmp_path_factory.mktemp("table"))
-    release = render(replace(chart, extra_crds=tuple(read_crds([WIDGETS]))))
+    release = render(replace(chart, extra_crds=tuple(read_crds(WIDGETS))))
     found: dict[str, list[str]] = {row.name: [] for row in ROWS}
     for rule in VALIDATING:
         for finding in RULES[rule].findings(release):

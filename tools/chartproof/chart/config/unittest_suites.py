@@ -20,7 +20,7 @@ from chartproof.chart.config.file import load_case
 from chartproof.chart.config.node import Node
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.chart.values import assign, merge, parse
+from chartproof.chart.values import assign, merge
 from chartproof.errors import InputError, did_you_mean
 from chartproof.files import MAX_HANDWRITTEN_MIB
 from chartproof.paths import FieldPath
@@ -178,7 +178,7 @@ def _file_values(workspace: Workspace, node: Node) -> dict[str, Any]:
     yamlio.validate(text, file)
 
     try:
-        return parse(text)
+        return helm_sdk.parse_values(text)
     except helm_sdk.SdkError as error:
         raise InputError(f"{file}: {error}") from error
 

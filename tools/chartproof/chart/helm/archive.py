@@ -24,6 +24,7 @@ def is_schema(name: str) -> bool:
     return _SCHEMA.fullmatch(name) is not None
 
 
+@lru_cache(maxsize=16)
 def add_file(archive: bytes, path: str, content: bytes) -> bytes:
     """Add a file at `path` within the chart, without unpacking the archive.
 

@@ -292,7 +292,7 @@ def helm_version() -> str:
 
 
 def parse_values(text: str) -> dict[str, Any]:
-    """Read a values file as the Helm CLI does.
+    """Read a values file as the Helm CLI does: later documents win. Raises SdkError.
 
     The SDK's own function reads only one document, and adds no final newline. So load the file as
     the values.yaml of a chart.

@@ -6,7 +6,6 @@ and converts them back.
 
 import json
 from collections.abc import Iterator, Mapping
-from functools import lru_cache
 from typing import Any
 
 from chartproof.chart.helm.archive import add_file
@@ -44,17 +43,12 @@ def add_conversion(archive: bytes, values: Mapping[str, Any]) -> bytes:
     script = "".join(_set_actions(values, ".Values"))
     if shared := "".join(_set_actions(fields(values, "global"), '(index . "global")')):
         script += _GLOBAL % shared
-    return _add_template(archive, script)
+    return add_file(archive, _FILE, script.encode())
 
 
 def is_conversion(name: str) -> bool:
     """Return whether `name` is the conversion template."""
     return name.endswith(f"/{_FILE}")
-
-
-@lru_cache(maxsize=16)
-def _add_template(archive: bytes, script: str) -> bytes:
-    return add_file(archive, _FILE, script.encode())
 
 
 def _set_actions(value: Any, parent: str) -> Iterator[str]:

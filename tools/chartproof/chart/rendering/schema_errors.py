@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.values_schema import known_keys
+from chartproof.chart.values_schema import node_at
 from chartproof.errors import nearest
-from chartproof.paths import Item, format_path
+from chartproof.paths import Item, fields, format_path
 from chartproof.secret_names import SECRET_NAME
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
@@ -72,7 +72,8 @@ def _format(violation: _Violation, chart: Chart) -> Iterator[str]:
         for cause in violation.causes:
             yield from _format(cause, chart)
     elif unknown := _UNKNOWN.fullmatch(violation.problem):
-        known = known_keys(chart.schema_of(violation.chart) or {}, violation.pointer)
+        node = node_at(chart.schema_of(violation.chart) or {}, violation.pointer)
+        known = [*fields(node, "properties")]
         for key in _QUOTED.findall(unknown[1]):
             yield f"{_location(violation, chart, key)}: unknown key{_hint(key, known)}"
     elif missing := _MISSING.fullmatch(violation.problem):

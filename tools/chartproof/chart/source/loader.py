@@ -78,7 +78,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     `parents` are the resolved folders of the charts that depend on this one, to detect cycles.
     """
     listing = Listing(folder)
-    files = listing.read()
+    files = {name: real.read_bytes() for name, real in listing.readable.items()}
     _check_limits(folder, files)
 
     parents = (*parents, listing.workspace.folder)
@@ -239,10 +239,6 @@ class Listing:
         self.ignored: dict[str, int] = {}
         self._visits = 0
         self._add_folder("", (self.workspace.folder,))
-
-    def read(self) -> dict[str, bytes]:
-        """Return the contents of the readable files."""
-        return {name: real.read_bytes() for name, real in self.readable.items()}
 
     @property
     def local_repositories(self) -> dict[str, str]:

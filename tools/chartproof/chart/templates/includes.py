@@ -38,22 +38,18 @@ class Includes:
 
     def definitions(self, source: str) -> list[tuple[str, str]]:
         """Return the file and body of each definition that `source` may include, at any depth."""
-        names = self._reachable_definitions(source)
-        return [definition for name in names for definition in self._definitions[name]]
-
-    def named(self, expressions: Iterable[str]) -> list[tuple[str, str]]:
-        """Return the file and name of each definition that `expressions` may include directly."""
-        names = self._included_names(expressions)
-        return [(file, name) for name in names for file, _ in self._definitions[name]]
-
-    def _reachable_definitions(self, source: str) -> set[str]:
         reached: set[str] = set()
         pending = [source]
         while pending:
             for name in self._names_in(pending.pop()) - reached:
                 reached.add(name)
                 pending += [body for _, body in self._definitions[name]]
-        return reached
+        return [definition for name in reached for definition in self._definitions[name]]
+
+    def named(self, expressions: Iterable[str]) -> list[tuple[str, str]]:
+        """Return the file and name of each definition that `expressions` may include directly."""
+        names = self._included_names(expressions)
+        return [(file, name) for name in names for file, _ in self._definitions[name]]
 
     def _find_names(self, source: str) -> set[str]:
         return set(self._included_names(action.rest for action in actions(source)))

@@ -10,6 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.templates.branches import Branch, branches
+from chartproof.chart.templates.includes import is_partial
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.errors import InputError, Place
 from chartproof.similarity import LineMatcher
@@ -134,8 +135,7 @@ def _without_comments(file: str, text: str) -> list[str]:
 
     lines = [line.rstrip() for line in with_actions(text, blank).split("\n")]
     # Keep a helper's `#` lines: it may render a script, in which they aren't YAML comments.
-    is_helper = file.rpartition("/")[2].startswith("_")
-    return lines if is_helper else [*_without_yaml_comments(lines)]
+    return lines if is_partial(file) else [*_without_yaml_comments(lines)]
 
 
 def _without_yaml_comments(lines: Sequence[str]) -> Iterator[str]:

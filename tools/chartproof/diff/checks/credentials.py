@@ -32,7 +32,7 @@ def find_replaced_secrets(upgrade: Upgrade) -> Iterator[Change]:
     chart again also makes it.
     """
     comparison = _Comparison(upgrade)
-    for (key, path), change in comparison.upgrade_changes.items():
+    for (key, path), change in comparison.changes_in(upgrade.new).items():
         label = comparison.installed[key].label
         routine = comparison.routine_changes.get((key, path))
         if routine and routine.new == change.new:
@@ -58,12 +58,8 @@ class _Comparison:
         return _objects_by_key(self.upgrade.old)
 
     @cached_property
-    def upgrade_changes(self) -> Differences:
-        return self._changes_in(self.upgrade.new)
-
-    @cached_property
     def routine_changes(self) -> Differences:
-        return self._changes_in(self.upgrade.baseline)
+        return self.changes_in(self.upgrade.baseline)
 
     def reason(self, key: Key, change: FieldChange) -> str | None:
         """Say how a secret is replaced, or return None if only the text around it changes."""
@@ -96,20 +92,18 @@ class _Comparison:
 
     @cached_property
     def _second_install_changes(self) -> Differences:
-        old = self.upgrade.old
-        try:
-            other = render_parsed(old.chart, old.values, old.options, variant=1)
-        except ChartproofError:
-            return {}
-        return self._changes_in(other)
+        return self._changes_in_other_draw(self.upgrade.old)
 
     @cached_property
     def _second_upgrade_changes(self) -> Differences:
-        new = self.upgrade.new
+        return self._changes_in_other_draw(self.upgrade.new)
+
+    def _changes_in_other_draw(self, release: Release) -> Differences:
         try:
-            return self._changes_in(render_parsed(new.chart, new.values, new.options, variant=1))
+            other = render_parsed(release.chart, release.values, release.options, variant=1)
         except ChartproofError:
             return {}
+        return self.changes_in(other)
 
     @cached_property
     def _new_secret_words(self) -> set[str]:
@@ -122,7 +116,7 @@ class _Comparison:
             for word in _words(key, value)
         }
 
-    def _changes_in(self, release: Release) -> Differences:
+    def changes_in(self, release: Release) -> Differences:
         """Return the secret fields that differ between the installed release and `release`."""
         objects = _objects_by_key(release)
         added = [resource for key, resource in objects.items() if key not in self.installed]

@@ -7,6 +7,7 @@ from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level
 from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
+from chartproof.kubernetes.pods import TEMPLATE
 from chartproof.paths import dig, each
 
 
@@ -193,12 +194,9 @@ def _claims(workload: Resource) -> dict[str, str]:
     """Return a workload's claim names, by volume name."""
     if workload.kind not in WORKLOAD_TEMPLATE:
         return {}
-    path = WORKLOAD_TEMPLATE[workload.kind]
-    if workload.kind == "CronJob":
-        path = (*path, "spec", "template")
 
     claims = {}
-    for _, volume in each(workload.body, *path, "spec", "volumes"):
+    for _, volume in each(workload.body, *TEMPLATE[workload.kind], "spec", "volumes"):
         if claim := dig(volume, "persistentVolumeClaim", "claimName"):
             claims[str(volume.get("name"))] = str(claim)
     return claims

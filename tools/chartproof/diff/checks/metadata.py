@@ -22,16 +22,12 @@ def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
 
 def support_changes(old: Chart, new: Chart) -> Iterator[Change]:
     """Compare what concerns a release with any values: the name, deprecation and kubeVersion."""
-    yield from _identity_changes(old, new)
-    yield from _kube_version_changes(old, new)
-
-
-def _identity_changes(old: Chart, new: Chart) -> Iterator[Change]:
     if old.name != new.name:
         message = f"is {new.name} instead of {old.name}: object names change with it"
         yield Change("chart-renamed", Level.MAJOR, CHART_YAML, message, "name")
     if new.metadata.get("deprecated") and not old.metadata.get("deprecated"):
         yield Change("chart-deprecated", Level.MINOR, CHART_YAML, "is set", "deprecated")
+    yield from _kube_version_changes(old, new)
 
 
 def _kube_version_changes(old: Chart, new: Chart) -> Iterator[Change]:

@@ -8,11 +8,10 @@ from chartproof.diff.change import Change, Level, is_digest
 from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.kubernetes.crds import CRD
+from chartproof.kubernetes.hooks import events
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
 from chartproof.kubernetes.quantities import quantity
 from chartproof.paths import dig
-
-_TEST_EVENTS = {"test", "test-success"}
 
 
 def find_immutable_changes(upgrade: Upgrade) -> Iterator[Change]:
@@ -159,4 +158,4 @@ def _format_events(resource: Resource) -> str:
 
 
 def _hook_level(resource: Resource) -> Level:
-    return Level.PATCH if _TEST_EVENTS.issuperset(resource.manifest.hook_events) else Level.MINOR
+    return Level.PATCH if events(resource.manifest) == {"test"} else Level.MINOR

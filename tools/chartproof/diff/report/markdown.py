@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from urllib.parse import quote
 
 from chartproof.diff.change import Change, Level
+from chartproof.diff.checks.schema_comparison import truncate
 from chartproof.diff.report.wording import (
     ROUTINE,
     conclusion,
@@ -135,8 +136,7 @@ def _escape(text: str) -> str:
 
 
 def _inline(text: str) -> str:
-    text = one_line(" ".join(text.split()))
-    return text if len(text) <= _TEXT_LIMIT else f"{text[:_TEXT_LIMIT]}..."
+    return truncate(one_line(" ".join(text.split())), _TEXT_LIMIT)
 
 
 def _without_links(text: str) -> str:

@@ -8,7 +8,8 @@ from typing import Any
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.values import parse, with_value
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.values import with_value
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.mentions import Mentions
 from chartproof.paths import FieldPath, format_path
@@ -37,7 +38,7 @@ class LintContext:
         for prefix, folder in reversed(self.mentions.folders.items()):
             if prefix:
                 text = self.chart.files.get(f"{folder}/values.yaml", "")
-                values = with_value(values, prefix, parse(text))
+                values = with_value(values, prefix, helm_sdk.parse_values(text))
         return values
 
     @property

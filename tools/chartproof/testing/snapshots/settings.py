@@ -1,4 +1,4 @@
-"""pytest's options, which name the charts to test and update their snapshots."""
+"""The charts that pytest's settings name, and the files that define their cases."""
 
 import os
 from pathlib import Path
@@ -11,12 +11,6 @@ CHARTS = "chartproof_charts"
 CASES = "ci"
 CASE_FILES = (SETTINGS_FILE, "Chart.yaml")
 """The files outside ci/ that define cases. Defaults and environments go under Chart.yaml."""
-
-
-def add_options(parser: pytest.Parser) -> None:
-    """Declare the options."""
-    parser.addoption("--chartproof-update", action="store_true", help="update charts' snapshots")
-    parser.addini(CHARTS, "folders of the charts under test", type="paths", default=[])
 
 
 def charts(config: pytest.Config) -> list[Path]:
