@@ -11,7 +11,7 @@ from chartproof.chart.config.unittest_suites import find_case, suite_cases
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.template_selection import is_selected
 from chartproof.errors import InputError
-from chartproof.testing.coverage import measure
+from chartproof.testing.coverage.measure import measure
 from tests.support.command_line import runner
 from tests.support.inline import write_chart
 

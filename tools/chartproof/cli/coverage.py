@@ -13,8 +13,9 @@ lazy from chartproof.chart.chart import Chart
 lazy from chartproof.chart.config.file import all_cases
 lazy from chartproof.chart.config.unittest_suites import find_case, suite_cases
 lazy from chartproof.cli.selection import select
-lazy from chartproof.testing.coverage import Coverage, measure, report
-lazy from chartproof.testing.coverage.report import totals_by_chart
+lazy from chartproof.testing.coverage import report
+lazy from chartproof.testing.coverage.coverage import Coverage
+lazy from chartproof.testing.coverage.measure import measure
 
 
 def add_arguments(parser: ArgumentParser) -> None:
@@ -69,7 +70,7 @@ def _print_totals(coverages: Mapping[Path, Coverage]) -> None:
     Most missed branches are older than the pull request, and `diff` already names the changed lines
     that no case reaches.
     """
-    echo(totals_by_chart({str(chart): result for chart, result in coverages.items()}), nl=False)
+    echo(report.totals_by_chart({str(chart): it for chart, it in coverages.items()}), nl=False)
     if any(result.missing for result in coverages.values()):
         echo("To list the missed branches, leave out --changed-since.")
 

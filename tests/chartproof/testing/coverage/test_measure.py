@@ -14,7 +14,8 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.render import render_files
 from chartproof.chart.templates import probes
 from chartproof.errors import InputError
-from chartproof.testing.coverage import Coverage, measure
+from chartproof.testing.coverage.coverage import Coverage
+from chartproof.testing.coverage.measure import measure
 from chartproof.threads import THREADS
 from tests.support.inline import write_chart
 
@@ -121,7 +122,7 @@ def test_many_branches_of_a_case_take_few_renders(
     assert len(calls) == renders
 
 
-def test_for_file_returns_only_that_templates_branches(tmp_path: Path) -> None:
+def test_by_file_gives_each_template_only_its_own_branches(tmp_path: Path) -> None:
     files = {
         "templates/a.yaml": "{{ if .Values.a }}{{ end }}",
         "templates/b.yaml": "{{ if .Values.a }}{{ end }}{{ if .Values.b }}{{ end }}",
@@ -130,9 +131,9 @@ def test_for_file_returns_only_that_templates_branches(tmp_path: Path) -> None:
     coverage = measure(write_chart(tmp_path, files), [Case("one"), Case("two", sets=("b=1",))])[
         tmp_path
     ]
-    assert coverage.files == [f"{tmp_path}/templates/{name}.yaml" for name in "ab"]
+    assert [*coverage.by_file()] == [f"{tmp_path}/templates/{name}.yaml" for name in "ab"]
     assert round(coverage.percent, 2) == 66.67
-    own = coverage.for_file(f"{tmp_path}/templates/b.yaml")
+    own = coverage.by_file()[f"{tmp_path}/templates/b.yaml"]
     assert own.percent == 75
     assert [(it.condition, it.missed, it in own.taken) for it in own.branches] == [
         ("if .Values.a", "never true", False),

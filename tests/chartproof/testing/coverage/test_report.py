@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart.config.cases import Case
-from chartproof.testing.coverage import Coverage, measure, report
+from chartproof.testing.coverage import report
+from chartproof.testing.coverage.coverage import Coverage
+from chartproof.testing.coverage.measure import measure
 from tests.support.inline import write_chart
 
 FORMATS: dict[str, Callable[[Coverage], str]] = {

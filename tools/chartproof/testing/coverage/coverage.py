@@ -33,16 +33,14 @@ class Coverage:
         """The share of branches taken, from 0 to 100. It is 100 if there are no branches."""
         return 100 * len(self.taken) / len(self.branches) if self.branches else 100.0
 
-    @property
-    def files(self) -> list[str]:
-        """The templates that have branches."""
-        return sorted({branch.file for branch in self.branches})
-
-    def for_file(self, file: str) -> Coverage:
-        """Return the coverage of one template."""
-        branches = [branch for branch in self.branches if branch.file == file]
-        taken = {branch: self.taken[branch] for branch in branches if branch in self.taken}
-        return replace(self, branches=branches, taken=taken)
+    def by_file(self) -> dict[str, Coverage]:
+        """Return the coverage of each template that has branches."""
+        coverages = {}
+        for file in sorted({branch.file for branch in self.branches}):
+            branches = [branch for branch in self.branches if branch.file == file]
+            taken = {branch: self.taken[branch] for branch in branches if branch in self.taken}
+            coverages[file] = replace(self, branches=branches, taken=taken)
+        return coverages
 
     def merged(self, other: Coverage) -> Coverage:
         """Add the branches that another measurement of the same chart has taken."""

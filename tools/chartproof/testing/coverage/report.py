@@ -1,5 +1,6 @@
 """Coverage as text, JSON and LCOV."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -10,8 +11,7 @@ from chartproof.testing.coverage.coverage import Coverage
 
 def text(coverage: Coverage) -> str:
     """List the missed branches, then the totals per template."""
-    rows = {file: coverage.for_file(file) for file in coverage.files}
-    return _missed([coverage]) + _totals([coverage], rows)
+    return _missed([coverage]) + _totals([coverage], coverage.by_file())
 
 
 def text_by_chart(coverages: Mapping[str, Coverage]) -> str:
@@ -41,20 +41,17 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
                     "missed": branch.missed,
                     "takenBy": coverage.taken.get(branch),
                 }
-                for branch in coverage.for_file(file).branches
+                for branch in own.branches
             ]
-            for file in coverage.files
+            for file, own in coverage.by_file().items()
         },
     }
 
 
 def lcov(coverage: Coverage) -> str:
     """Write an LCOV tracefile with branch and line coverage. See geninfo(1)."""
-    return "".join(
-        f"{line}\n"
-        for file in coverage.files
-        for line in _lcov_record(coverage.for_file(file), file)
-    )
+    records = (_lcov_record(own, file) for file, own in coverage.by_file().items())
+    return "".join(f"{line}\n" for record in records for line in record)
 
 
 def _missed(coverages: Sequence[Coverage]) -> str:
@@ -63,10 +60,11 @@ def _missed(coverages: Sequence[Coverage]) -> str:
 
 
 def _totals(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
-    lines = []
     width = max(map(len, rows), default=0)
-    for name, row in rows.items():
-        lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
+    lines = [
+        f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}"
+        for name, row in rows.items()
+    ]
 
     total = sum(len(coverage.branches) for coverage in coverages)
     if total:
@@ -81,8 +79,8 @@ def _totals(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
 
 def _outermost_missing(coverage: Coverage) -> Iterator[str]:
     """Describe each outermost missed branch, with the number of missed branches inside it."""
-    for file in coverage.files:
-        missing = coverage.for_file(file).missing
+    for file, own in coverage.by_file().items():
+        missing = own.missing
         for branch in missing:
             if any(_contains(outer, branch) for outer in missing):
                 continue
@@ -114,11 +112,10 @@ def _format_percent(percent: float) -> str:
 def _lcov_record(coverage: Coverage, file: str) -> Iterator[str]:
     yield f"SF:{file}"
 
-    blocks: dict[int, int] = {}
+    earlier = Counter[int]()
     for branch in coverage.branches:
-        number = blocks.get(branch.line, 0)
-        blocks[branch.line] = number + 1
-        yield f"BRDA:{branch.line},0,{number},{int(branch in coverage.taken)}"
+        yield f"BRDA:{branch.line},0,{earlier[branch.line]},{int(branch in coverage.taken)}"
+        earlier[branch.line] += 1
     yield f"BRF:{len(coverage.branches)}"
     yield f"BRH:{len(coverage.taken)}"
 
