@@ -7,7 +7,7 @@ from typing import Any
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
-from chartproof.kubernetes.operators import may_create_pods, operator_resource_for
+from chartproof.kubernetes.generated import may_create_pods, operator_resource_for
 from chartproof.kubernetes.pods import may_await_pods, pods_in
 from chartproof.lint.findings import Severity
 from chartproof.paths import fields

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
+from chartproof.kubernetes.generated import operator_resource_for
 from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watches_any_target
-from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.lint.findings import Finding, Severity

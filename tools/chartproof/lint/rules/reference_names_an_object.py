@@ -45,9 +45,8 @@ from chartproof.chart.helm.kinds import PROVIDED_BY_CLUSTER
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
-from chartproof.kubernetes.generated import generated_objects
+from chartproof.kubernetes.generated import generated_objects, may_create, operator_resource_for
 from chartproof.kubernetes.names import is_object_name
-from chartproof.kubernetes.operators import may_create, operator_resource_for
 from chartproof.kubernetes.pods import TEMPLATE
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of

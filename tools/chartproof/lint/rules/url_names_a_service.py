@@ -26,7 +26,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.addresses import Address, addresses, has_release_prefix, service_of
-from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.generated import operator_resource_for
 from chartproof.kubernetes.scope import exists_in_every_cluster
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
 from chartproof.kubernetes.texts import is_conditional, name_of, text_at
