@@ -33,6 +33,7 @@ from chartproof.lint.synthetic.generated import (
     Reached,
     check_generated,
     generate_cases,
+    supplied_values,
 )
 from chartproof.lint.unread_files import unread_files
 from chartproof.lint.values.context import LintContext
@@ -133,10 +134,9 @@ def run_checks(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Rep
     of_chart = dict.fromkeys(chain(unread_files(chart), *results[len(cases) :]))
     findings += [replace(finding, cases=finding.cases or all_cases) for finding in of_chart]
 
-    reached = None
     if generated_cases:
-        generated, reached, supplied = check_generated(generated_cases, findings)
-        if supplied and len(regular) == 1:
+        generated = check_generated(generated_cases, findings)
+        if len(regular) == 1 and (supplied := supplied_values(generated_cases.search)):
             findings = [_ask_for_values(finding, regular[0].case, supplied) for finding in findings]
         findings += generated
 
@@ -150,7 +150,7 @@ def run_checks(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Rep
         kept=sorted(findings, key=sort_key),
         waived=[],
         unchecked_kinds=tuple(sorted(unchecked)),
-        reached=reached,
+        reached=generated_cases.reached if generated_cases else None,
     )
 
 

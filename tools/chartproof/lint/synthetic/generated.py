@@ -95,23 +95,16 @@ class Reached(NamedTuple):
     branches: int
 
 
-class Generated(NamedTuple):
-    """The problems that only generated cases show, and the template coverage of all cases.
-
-    `supplied` names the empty values that lint had to fill in before the chart rendered.
-    """
-
-    findings: list[Finding]
-    reached: Reached
-    supplied: list[str]
-
-
 class GeneratedCases(NamedTuple):
     """A finished search, the branches that any case takes, and the written cases' templates."""
 
     search: Search
     reach: Reach
     templates: set[str]
+
+    @property
+    def reached(self) -> Reached:
+        return Reached(len(self.search.accepted), len(self.reach.taken), len(self.reach.branches))
 
 
 def generate_cases(
@@ -130,24 +123,21 @@ def generate_cases(
     return GeneratedCases(search, reach, templates)
 
 
-def check_generated(cases: GeneratedCases, known: Collection[Finding]) -> Generated:
+def check_generated(cases: GeneratedCases, known: Collection[Finding]) -> list[Finding]:
     """Lint the generated cases. `known` are the findings of the written cases.
 
     Each new problem is reported once. The name of its case lists the fewest `--set` options that
     reproduce it.
     """
-    search, reach, templates = cases
     reported = {key for finding in known for key in _keys(finding)}
-    findings = [
-        *_crashes(search, reported),
-        *_rule_findings(search, reported, templates),
-        *find_partly_honored(search),
+    return [
+        *_crashes(cases.search, reported),
+        *_rule_findings(cases.search, reported, cases.templates),
+        *find_partly_honored(cases.search),
     ]
-    reached = Reached(len(search.accepted), len(reach.taken), len(reach.branches))
-    return Generated(findings, reached, _supplied_values(search))
 
 
-def _supplied_values(search: Search) -> list[str]:
+def supplied_values(search: Search) -> list[str]:
     """Return the values that the chart requires, or [] if it fails for another reason too."""
     paths = [change.path for change in search.needed]
     if not paths or any(map(search.choices.current, paths)):
