@@ -103,6 +103,11 @@ class Change:
         return replace(self, message=secrets.hide(self.message), fields=fields, notes=notes)
 
 
+def immutable_field(subject: str, message: str, field: str, *fields: FieldChange) -> Change:
+    """Return the change to a field that can't change, which fails the upgrade."""
+    return Change("immutable-field", Level.MAJOR, subject, message, field, fields, is_refused=True)
+
+
 def is_digest(value: Any) -> bool:
     """Return whether a value is a checksum in hexadecimal."""
     return isinstance(value, str) and _DIGEST.fullmatch(value) is not None

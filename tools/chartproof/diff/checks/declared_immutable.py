@@ -15,7 +15,7 @@ import yaml
 from chartproof import yamlio
 from chartproof.chart.config.near_misses import is_one_slip_apart
 from chartproof.diff.cases.upgrade import Upgrade
-from chartproof.diff.change import Change, Level
+from chartproof.diff.change import Change, immutable_field
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.errors import InputError
 from chartproof.paths import (
@@ -66,8 +66,7 @@ def find_declared_changes(upgrade: Upgrade) -> Iterator[Change]:
     for pair in upgrade.objects.same:
         for rule in _rules(pair.new):
             for field in map(format_path, _changed_fields(pair, rule)):
-                label = pair.old.label
-                yield Change("immutable-field", Level.MAJOR, label, message, field, is_refused=True)
+                yield immutable_field(pair.old.label, message, field)
 
 
 def _rules(resource: Resource) -> list[Rule]:

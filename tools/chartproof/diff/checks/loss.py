@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from chartproof.diff.cases.upgrade import Upgrade
-from chartproof.diff.change import Change, Level
+from chartproof.diff.change import Change, Level, immutable_field
 from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.kubernetes.pods import TEMPLATE
@@ -174,8 +174,7 @@ def find_removed_claim_templates(upgrade: Upgrade) -> Iterator[Change]:
     for old, new in upgrade.objects.same:
         if lost := [claim for claim in _claim_names(old) if claim not in _claim_names(new)]:
             message = f"drops its claims {', '.join(lost)}, so the upgrade fails"
-            field = "spec.volumeClaimTemplates"
-            yield Change("immutable-field", Level.MAJOR, old.label, message, field, is_refused=True)
+            yield immutable_field(old.label, message, "spec.volumeClaimTemplates")
 
 
 def find_abandoned_claims(upgrade: Upgrade) -> Iterator[Change]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.cases.upgrade import Upgrade
-from chartproof.diff.change import Change, Level, is_digest
+from chartproof.diff.change import Change, Level, immutable_field, is_digest
 from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.kubernetes.crds import CRD
@@ -25,29 +25,17 @@ def immutable_fields(pair: Pair) -> Iterator[Change]:
     if deletes_itself(pair.old.manifest):
         return
 
+    label = pair.old.label
     for change in pair.changes:
         growth = _growth(pair, change)
         if growth > 0:
             message = "the claim grows: the upgrade fails unless its class has allowVolumeExpansion"
-            yield Change(
-                "claim-grows", Level.MINOR, pair.old.label, message, change.name, (change,)
-            )
+            yield Change("claim-grows", Level.MINOR, label, message, change.name, (change,))
         elif growth < 0:
-            yield _refused(pair, change, "a claim cannot shrink, so the upgrade fails")
+            message = "a claim cannot shrink, so the upgrade fails"
+            yield immutable_field(label, message, change.name, change)
         elif is_immutable(pair.old.manifest, change) or _is_locked(pair, change):
-            yield _refused(pair, change, "is immutable, so the upgrade fails")
-
-
-def _refused(pair: Pair, change: FieldChange, message: str) -> Change:
-    return Change(
-        "immutable-field",
-        Level.MAJOR,
-        pair.old.label,
-        message,
-        change.name,
-        fields=(change,),
-        is_refused=True,
-    )
+            yield immutable_field(label, "is immutable, so the upgrade fails", change.name, change)
 
 
 def _is_locked(pair: Pair, change: FieldChange) -> bool:
