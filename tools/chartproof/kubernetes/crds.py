@@ -88,9 +88,8 @@ def validate_resource(definition: Definition, resource: Manifest) -> Iterator[Vi
     version = served[name]
     # With this subresource, the API server discards a new object's status.
     drops_status = dig(version, "subresources", "status") is not None
-    for violation in validate_structural(
-        fields(version, "schema", "openAPIV3Schema"), resource.body
-    ):
+    schema = fields(version, "schema", "openAPIV3Schema")
+    for violation in validate_structural(schema, resource.body):
         if not (drops_status and violation.path[:1] == ("status",)):
             yield violation
 

@@ -91,14 +91,13 @@ class Finding:
             return cls(error.message, rule=rule)
 
         place = error.places[0]
+        is_invalid_yaml = isinstance(error, ManifestError)
         return cls(
             error.message,
             rule=rule,
             template=str(place.file),
             line=place.line,
-            kind=ProblemKind.INVALID_YAML
-            if isinstance(error, ManifestError)
-            else ProblemKind.OTHER,
+            kind=ProblemKind.INVALID_YAML if is_invalid_yaml else ProblemKind.OTHER,
             lines=place.lines,
         )
 

@@ -197,9 +197,8 @@ def _renamed(path: Path, value: Any) -> int | str | None:
     if type(value) is int and 0 < value < _MAX_PORT - _PORT_OFFSET and _PORT.search(key):
         return value + _PORT_OFFSET
     if isinstance(value, str) and _NAME.search(key) and re.fullmatch(r"[a-z][a-z0-9-]+", value):
-        return value[:-1] + (
-            "z" if value.endswith("x") else "x"
-        )  # Keep the length: names have limits.
+        # Keep the length: names have limits.
+        return value[:-1] + ("z" if value.endswith("x") else "x")
     return None
 
 

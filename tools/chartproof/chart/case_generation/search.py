@@ -354,11 +354,8 @@ class Search:
         if errors := self.choices.schema_errors(changes):
             return ValuesError(f"schema: {errors[0]}")
 
-        chart, values, options = (
-            self._fast_chart,
-            apply(self.base.values, changes),
-            self.base.options,
-        )
+        chart, options = self._fast_chart, self.base.options
+        values = apply(self.base.values, changes)
         try:
             # Pin random values. Otherwise each case gets new checksums, and its workloads have to
             # be parsed and checked again.

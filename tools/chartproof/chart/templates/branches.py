@@ -79,16 +79,9 @@ def _block_branches(file: str, text: str, parts: list[Action], end: Action) -> I
     if kind in _IMPLICIT_ELSE_MESSAGES and not _NEVER_EMPTY.search(opening.rest):
         # Trim like the `end` action, to keep the output the same.
         otherwise = "{{- else }}" if end.trims else "{{ else }}"
-        line, offset = _line_at(text, last.start), end.start
-        yield Branch(
-            file,
-            line,
-            _format_action(last),
-            _IMPLICIT_ELSE_MESSAGES[kind],
-            offset,
-            offset,
-            opened_by=otherwise,
-        )
+        condition, missed = _format_action(last), _IMPLICIT_ELSE_MESSAGES[kind]
+        line = _line_at(text, last.start)
+        yield Branch(file, line, condition, missed, end.start, end.start, opened_by=otherwise)
 
 
 def _format_action(action: Action) -> str:

@@ -113,12 +113,8 @@ def _changed_in_place(pair: Pair) -> Iterator[Change]:
 def find_changed_hooks(upgrade: Upgrade) -> Iterator[Change]:
     """Yield added, removed and changed hooks. A change to a `helm test` hook is only a patch."""
     for resource in upgrade.hooks.added:
-        yield Change(
-            "hook-added",
-            _hook_level(resource),
-            resource.label,
-            f"runs at {_format_events(resource)}",
-        )
+        message = f"runs at {_format_events(resource)}"
+        yield Change("hook-added", _hook_level(resource), resource.label, message)
 
     for resource in upgrade.hooks.removed:
         message = f"no longer runs at {_format_events(resource)}"

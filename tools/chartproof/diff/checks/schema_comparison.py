@@ -208,12 +208,8 @@ def _compare_keywords(node: _Node) -> Iterator[Narrowing]:
     """Compare types, enums, bounds, and required and allowed keys."""
     wide, narrow = node.wide, node.narrow
     if _types(wide) - _types(narrow):
-        yield Narrowing(
-            node.path,
-            "type",
-            _format_choices(wide.get("type")),
-            _format_choices(narrow.get("type")),
-        )
+        before, after = (_format_choices(side.get("type")) for side in (wide, narrow))
+        yield Narrowing(node.path, "type", before, after)
 
     old_choices = _allowed_values(wide)
     new_choices = _allowed_values(narrow)

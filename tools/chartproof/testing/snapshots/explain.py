@@ -68,9 +68,8 @@ def explain(
 
         kind = objects[0].kind if objects else ""
         shown = {line.text for _, diff, _ in found for line in diff}
-        hidden = find_hidden(kind, old, shown, secrets) | find_hidden(
-            kind, new.text, shown, secrets
-        )
+        hidden = find_hidden(kind, old, shown, secrets)
+        hidden |= find_hidden(kind, new.text, shown, secrets)
         for number, (path, diff, edit) in enumerate(found):
             lines = [*map(str, cut_long_lines([*with_hidden(diff, hidden)]))]
             adds_lines = any(line.mark == NEW for line in diff)
