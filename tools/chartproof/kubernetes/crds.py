@@ -9,8 +9,7 @@ from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.paths import dig, each, fields
-lazy from chartproof.kubernetes.schemas import Violation, group_of
-lazy from chartproof.kubernetes.served import schemas_of
+lazy from chartproof.kubernetes.schemas import Violation, group_of, schemas_of
 lazy from chartproof.kubernetes.structural import validate_structural
 
 CRD = "CustomResourceDefinition"

@@ -15,7 +15,9 @@ from typing import Any, NamedTuple
 
 from jsonschema_rs import Draft202012, Draft202012Validator, Registry, ValidationError
 
+from chartproof.chart.helm import kube_version
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError, ProblemKind, nearest
 from chartproof.paths import FieldPath, dig, fields
 
@@ -136,6 +138,23 @@ class Schemas:
             yield Violation(path, problem, kind=ProblemKind.WRONG_TYPE)
 
 
+def version_of(release: Release) -> Version:
+    """Return the Kubernetes version that a release is rendered for."""
+    return parse_version(kube_version.resolved(release.options.kube_version))
+
+
+def schemas_of(release: Release) -> Schemas:
+    """Return the schemas for a release's Kubernetes version, or the closest ones that we have."""
+    available = versions()
+    return schemas_for(min(max(version_of(release), available[0]), available[-1]))
+
+
+@lru_cache(maxsize=1024)
+def schema_violations(manifest: Manifest, version: Version) -> list[Violation]:
+    """Validate an object. Cached, because cases render mostly the same documents."""
+    return schemas_for(version).validate(manifest.api_version, manifest.kind, manifest.body)
+
+
 def group_of(api_version: str) -> str:
     """Return the group of an apiVersion, or "" for the core group."""
     return api_version.rpartition("/")[0]
@@ -167,6 +186,11 @@ def parse_version(text: str) -> Version:
     """Parse major and minor from a version such as `v1.36.0`."""
     major, minor, *_ = *re.findall(r"\d+", text), "0"
     return int(major), int(minor)
+
+
+def format_version(version: Version) -> str:
+    """Write a version as `1.36`."""
+    return "{}.{}".format(*version)
 
 
 def _as_json(body: Any) -> Any:

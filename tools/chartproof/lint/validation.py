@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from chartproof.chart.rendering.release import Release
-from chartproof.kubernetes.served import schemas_of
+from chartproof.kubernetes.schemas import schemas_of
 from chartproof.kubernetes.validation.nodes import Checks, validate
 from chartproof.lint.findings import Finding
 

@@ -10,7 +10,7 @@ from chartproof.diff.change import Change, Level
 from chartproof.errors import ProblemKind
 from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
 from chartproof.kubernetes.hooks import events
-from chartproof.kubernetes.served import schema_violations, schemas_of
+from chartproof.kubernetes.schemas import schema_violations, schemas_of
 from chartproof.kubernetes.validation import networking, objects, pods, resources, workloads
 from chartproof.kubernetes.validation.nodes import validate
 

@@ -16,8 +16,16 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError, nearest
-from chartproof.kubernetes.schemas import Schemas, Version, group_of, schemas_for, versions
-from chartproof.kubernetes.served import format_version, schemas_of, version_of
+from chartproof.kubernetes.schemas import (
+    Schemas,
+    Version,
+    format_version,
+    group_of,
+    schemas_for,
+    schemas_of,
+    version_of,
+    versions,
+)
 from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
-from chartproof.kubernetes.served import schemas_of
+from chartproof.kubernetes.schemas import schemas_of
 from chartproof.lint.findings import Finding
 
 

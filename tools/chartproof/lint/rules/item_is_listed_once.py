@@ -15,7 +15,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.keyed_lists import duplicates_of
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.served import schemas_of
+from chartproof.kubernetes.schemas import schemas_of
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, each, leaves
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import parsed_objects
-from chartproof.kubernetes.served import format_version, schema_violations, schemas_of, version_of
+from chartproof.kubernetes.schemas import format_version, schema_violations, schemas_of, version_of
 from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
