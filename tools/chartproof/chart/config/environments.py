@@ -2,9 +2,10 @@
 
 import os
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
+from functools import cached_property
 from pathlib import Path
 
 from chartproof.chart.config.cases import Case
@@ -68,7 +69,7 @@ class Environments:
 
     def matching_files(self) -> Iterator[Path]:
         """Yield the files that match, even if they are excluded or their names are misspelled."""
-        for pattern in self._patterns(Workspace(self.folder)):
+        for pattern in self._patterns():
             yield from (*self.folder.glob(pattern), *find_similar(self.folder, pattern))
 
     def unmatched(self) -> list[Node]:
@@ -76,33 +77,32 @@ class Environments:
         if "files" not in self.section:
             return []
 
-        workspace = Workspace(self.folder)
         nodes = self.section["files"].each()
-        return [node for node in nodes if not any(self.folder.glob(_pattern(node, workspace)))]
+        return [
+            node for node in nodes if not any(self.folder.glob(_pattern(node, self._workspace)))
+        ]
 
     def misnamed(self, used: Collection[Path]) -> Iterator[tuple[Path, str]]:
         """Yield each file whose name almost makes it a case, with the pattern that it misses.
 
         Leave out the `used` files, and those that would be skipped under the right name too.
         """
-        workspace = Workspace(self.folder)
         known = {file.resolve() for file in (*used, *self._names_by_file())}
 
-        for pattern in (*self._patterns(workspace), _CI_PATTERN):
+        for pattern in (*self._patterns(), _CI_PATTERN):
             for file in find_similar(self.folder, pattern):
                 name = file.relative_to(self.folder).as_posix()
                 is_hidden = any(part != ".." and part[0] == "." for part in name.split("/"))
                 if file.resolve() in known or is_hidden or self.is_excluded(name):
                     continue
-                if _is_readable(workspace, file) and not find_encrypted([file]):
+                if _is_readable(self._workspace, file) and not find_encrypted([file]):
                     yield file, pattern
 
     def matches_any(self, files: Collection[Path]) -> bool:
         """Return whether a pattern matches one of `files`: resolved paths that need not exist."""
-        workspace = Workspace(self.folder)
-        for pattern in self._patterns(workspace):
+        for pattern in self._patterns():
             prefix = _fixed_folder(pattern)
-            start = (workspace.folder / prefix).resolve()
+            start = (self._workspace.folder / prefix).resolve()
             inside = (file.relative_to(start) for file in files if start in file.parents)
             if any(self._case_name((prefix / file).as_posix(), pattern) for file in inside):
                 return True
@@ -115,27 +115,26 @@ class Environments:
         patterns += [pattern.replace("**/", "") for pattern in patterns]
         return any(fnmatchcase(f"{file}/", f"{pattern}/*") for pattern in patterns)
 
-    def _names_by_file(self) -> dict[Path, str]:
-        workspace = Workspace(self.folder)
+    @cached_property
+    def _workspace(self) -> Workspace:
+        return Workspace(self.folder)
 
+    def _names_by_file(self) -> dict[Path, str]:
         names = {}
-        for pattern in self._patterns(workspace):
+        for pattern in self._patterns():
             for file in sorted(self.folder.glob(pattern)):
                 name = self._case_name(file.relative_to(self.folder).as_posix(), pattern)
-                if name and _is_readable(workspace, file):
+                if name and _is_readable(self._workspace, file):
                     names[file] = name
         return names
 
     def _case_name(self, file: str, pattern: str) -> str | None:
         return None if self.is_excluded(file) else _name(file, pattern)
 
-    def _patterns(self, workspace: Workspace) -> Iterator[str]:
+    def _patterns(self) -> Iterable[str]:
         if "files" not in self.section:
-            yield from _DEFAULT_PATTERNS
-            return
-
-        for node in self.section["files"].each():
-            yield _pattern(node, workspace)
+            return _DEFAULT_PATTERNS
+        return (_pattern(node, self._workspace) for node in self.section["files"].each())
 
 
 def _expand(pattern: str, folder: Path) -> str:
