@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
-from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.release import Release, cached_per_release
 from chartproof.errors import nearest
 from chartproof.paths import dig, each, fields
 lazy from chartproof.kubernetes.schemas import Violation, group_of, schemas_of
@@ -17,15 +17,14 @@ Definition = dict[str, Any]
 """The `spec` of a CRD."""
 
 
-def custom_resources(release: Release) -> list[Manifest]:
-    """Return the objects whose API group isn't built in. Custom groups always contain a dot."""
+@cached_per_release
+def custom_resources(release: Release) -> Iterator[Manifest]:
+    """Yield the objects whose API group isn't built in. Custom groups always contain a dot."""
     built_in = schemas_of(release).groups
-    return [
-        manifest
-        for manifest in release.manifests
-        if manifest.kind and "." in (group := group_of(manifest.api_version))
-        if group not in built_in
-    ]
+    for manifest in release.manifests:
+        group = group_of(manifest.api_version)
+        if manifest.kind and "." in group and group not in built_in:
+            yield manifest
 
 
 def definition_of(release: Release, resource: Manifest) -> Definition | None:
