@@ -377,7 +377,7 @@ def _read_secrets(folder: str | None) -> dict[str, str]:
                 " permissions."
             ) from None
 
-    if not Path(folder).is_dir():  # Last, because it raises OSError for an unreadable path.
+    if not Path(folder).is_dir():  # Last, because it is also False for an unreadable path.
         raise ConfigError(f"{SECRETS_DIR}={folder} is not a folder. Correct the path.")
     return {field: text for field, text in found.items() if text}
 
@@ -419,7 +419,7 @@ def _describe_missing(name: str) -> str:
         )
 
     error = "MQ_URL is not set. Set it to the broker's URL, such as amqp://guest:guest@localhost."
-    if os.path.isfile(".env"):  # noqa: PTH113 - never raises
+    if Path(".env").is_file():
         return (
             f"{error} Your .env file is not read automatically. If MQ_URL is in that file, run"
             ' `pip install "python-dotenv[cli]"`, and then put `dotenv run --` before your command.'

@@ -1,6 +1,5 @@
 """The RabbitMQ that `workers dev` starts: in Docker or Podman, or else from this repository."""
 
-import json
 import os
 import re
 import shutil
@@ -16,8 +15,6 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
-from urllib.parse import urlsplit
-from urllib.request import url2pathname
 
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.cli.terminal import ignore_signals
@@ -141,11 +138,10 @@ def _rootless_launch(amqp: int, management: int) -> Launch:
 
 def _find_clone() -> Path | None:
     """Return the repository that this package was installed from. See PEP 610."""
-    with suppress(metadata.PackageNotFoundError):
-        origin = metadata.distribution("rabbitmq-workers").read_text("direct_url.json")
-        address = urlsplit(json.loads(origin or "{}").get("url", ""))
-        clone = Path(url2pathname(address.path)).parent
-        if address.scheme == "file" and (clone / "tools/devcluster").is_dir():
+    with suppress(metadata.PackageNotFoundError, ValueError):  # The URL may not be a file's.
+        origin = metadata.distribution("rabbitmq-workers").origin
+        clone = Path.from_uri(origin.url if origin else "").parent
+        if (clone / "tools/devcluster").is_dir():
             return clone
     return None
 

@@ -179,10 +179,10 @@ def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
         raise ConfigError(
             f"--include {pattern!r} is invalid. Use a relative path inside this folder."
         )
-    if os.path.isfile(folder / relative):  # noqa: PTH113 - never raises
+    if (folder / relative).is_file():
         return {relative.as_posix()}
 
-    # With Path.glob, a pattern that ends in ** would match only folders.
+    # Path.glob refuses the pattern ".".
     matches = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
     return {path for path in candidates if matches & {Path(path), *Path(path).parents}}
 
@@ -358,7 +358,7 @@ def _read(
     if "\\" in path or not path.isprintable():
         raise _CannotShipError("its path has a backslash or an unprintable character")
 
-    file = Path(os.path.realpath(folder / path))
+    file = (folder / path).resolve()
     if not file.is_relative_to(folder):
         raise _CannotShipError("it is a link that leaves the folder")
     if file.relative_to(folder).as_posix() not in link_targets:
