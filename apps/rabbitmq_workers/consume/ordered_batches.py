@@ -2,16 +2,12 @@
 
 from collections.abc import Container
 from time import monotonic, time
+from typing import Any
 
-from rabbitmq_workers.amqp.publisher import Sender
-from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.consume.delivery import Delivery, identity
 from rabbitmq_workers.consume.failures.retry_scheduler import ScheduledAttempt
-from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
-from rabbitmq_workers.settings import ConsumerSettings
-from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 RETURN_SECONDS = 30.0
 """How long to wait for nacked messages, which is enough for a queue to elect a new leader.
@@ -31,15 +27,8 @@ class OrderedBatchConsumer(SingleActiveConsumer):
     3. `_restore_order`: they have come back, and move ahead of the later messages.
     """
 
-    def __init__(
-        self,
-        settings: ConsumerSettings,
-        runner: Runner,
-        metrics: ConsumerMetrics,
-        sender: Sender,
-        stop_condition: StopCondition,
-    ) -> None:
-        super().__init__(settings, runner, metrics, sender, stop_condition)
+    def __init__(self, *arguments: Any) -> None:
+        super().__init__(*arguments)
         self.scheduler.keep_in_place = self._hold
         self._due_at: dict[int, float] = {}
         """When each failed message in the backlog is due, by tag."""

@@ -12,8 +12,6 @@ class SingleActiveConsumer(Consumer):
     those that this worker still holds.
     """
 
-    is_single_active = True
-
     def begin(self, session: Session) -> None:
         """Subscribe, and keep pika from cancelling the subscription when the session closes."""
         session.closes_abruptly = True
@@ -39,10 +37,7 @@ class SingleActiveConsumer(Consumer):
         if self._subscription.is_active:
             self._unwanted += deliveries
         else:
-            self._acks.requeue(deliveries)
-
-    def _give_back_running(self, deliveries: list[Delivery]) -> None:
-        self._requeue(deliveries)
+            super()._requeue(deliveries)
 
     def _close(self, session: Session) -> None:
         """Close the connection, which requeues messages in order but counts a failed delivery.
