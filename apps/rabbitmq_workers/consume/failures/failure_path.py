@@ -91,11 +91,6 @@ class FailurePath:
         self._rejects_at_once = False
         """True for the rest of an alarm, once the queue's dead-letter route has been proven."""
 
-    @property
-    def in_flight(self) -> int:
-        """How many copies await their confirm, not counting stalled ones."""
-        return self._scheduler.in_flight
-
     def count_earlier_attempts(self, exchange: str, message: Message) -> int:
         """Return a message's failed attempts before its queue's own route brought it back.
 
@@ -171,10 +166,6 @@ class FailurePath:
             self._reject_stalled(is_safe=True)
         elif any(copy.reject for copy in self._copies.stalled.values()):
             ask(self._acks.last_session, self._inspection.prove_route(), self._reject_stalled)
-
-    def end(self) -> None:
-        """Forget everything that is unsettled: the broker redelivers it."""
-        self._scheduler.end()
 
     def _has_come_back(self, exchange: str, message: Message) -> bool:
         """Return True if the queue's own route has returned a dead letter of this worker's."""
@@ -304,8 +295,8 @@ def annotate(
 
 
 def _read_deaths(message: Message) -> list[dict[str, Any]]:
-    deaths = message.headers.get(headers.DEATH)
-    return [each for each in deaths if isinstance(each, dict)] if isinstance(deaths, list) else []
+    deaths = headers.read_list(message.headers, headers.DEATH)
+    return [each for each in deaths if isinstance(each, dict)]
 
 
 def _has_waited(message: Message) -> bool:
