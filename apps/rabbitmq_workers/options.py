@@ -8,7 +8,6 @@ import difflib
 import os
 from collections.abc import Mapping, Sequence
 from functools import cache
-from math import ceil
 from typing import Annotated, Any, Literal, TypedDict, cast
 
 from pydantic import BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError, with_config
@@ -218,28 +217,10 @@ def default_prefetch(options: QueueOptions, longest_timeout: float | None) -> in
     if options["single_active_consumer"]:
         calls = 1  # A prefetched message would overtake one that fails.
     elif longest_timeout:
-        in_time = int((DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS) / longest_timeout)
+        in_time = int(DEFAULT_TIMEOUT / longest_timeout)
         calls = min(calls, max(1, in_time - 1))
 
     return min(calls * options["concurrency"] * options["batch"], LARGEST_PREFETCH)
-
-
-def consumer_timeout(options: QueueOptions, longest_timeout: float | None) -> int | None:
-    """Return the consumer timeout that a queue needs in seconds, or None for RabbitMQ's default.
-
-    The broker's clock starts at the delivery, so it includes the wait for a free slot.
-    """
-    if longest_timeout is None:
-        return None
-
-    batch = options["batch"]
-    calls = ceil(options["prefetch"] / (options["concurrency"] * batch))
-    if batch > 1:
-        calls *= 1 + batch  # A batch that fails runs again, one message at a time.
-    calls += 1  # A message that must run alone waits for all others.
-
-    seconds = ceil(calls * longest_timeout) + SETTLE_SECONDS
-    return seconds if seconds > DEFAULT_CONSUMER_TIMEOUT else None
 
 
 def explain(details: ErrorDetails) -> str:

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from math import ceil
 
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.handlers import signatures
@@ -9,10 +10,11 @@ from rabbitmq_workers.handlers.dispatch import HandlerTable
 from rabbitmq_workers.handlers.signatures import HandlerSpec
 from rabbitmq_workers.options import (
     ASYNC_CONCURRENCY,
+    DEFAULT_CONSUMER_TIMEOUT,
     DEFAULT_TIMEOUT,
+    SETTLE_SECONDS,
     QueueOptions,
     check_conflicts,
-    consumer_timeout,
     default_batch,
     default_prefetch,
     resolve,
@@ -53,9 +55,20 @@ class ConsumerSpec:
     def consumer_timeout(self) -> int | None:
         """The consumer timeout that the queue needs, in seconds. Call `resolve` first.
 
-        None means that RabbitMQ's default is enough.
+        None means that RabbitMQ's default is enough. The broker's clock starts at the delivery, so
+        it includes the wait for a free slot.
         """
-        return consumer_timeout(self.options, self.longest_timeout)
+        if self.longest_timeout is None:
+            return None
+
+        batch = self.options["batch"]
+        calls = ceil(self.options["prefetch"] / (self.options["concurrency"] * batch))
+        if batch > 1:
+            calls *= 1 + batch  # A batch that fails runs again, one message at a time.
+        calls += 1  # A message that must run alone waits for all others.
+
+        seconds = ceil(calls * self.longest_timeout) + SETTLE_SECONDS
+        return seconds if seconds > DEFAULT_CONSUMER_TIMEOUT else None
 
     def dead_letter_route(self, routing_key: str) -> tuple[str, str]:
         """Return the exchange and the key for a message's dead letter. Call `resolve` first."""
