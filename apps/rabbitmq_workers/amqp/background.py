@@ -78,6 +78,11 @@ class PublishingListener(SessionListener):
         self._session = None
         self._publisher.detach()
 
+    def fail_waiting(self, error: Exception) -> None:
+        """Answer the unsent messages with an error. Call this only while there is no session."""
+        while self._publisher.waiting:
+            self._publisher.waiting.popleft().confirm.answer(error)
+
     def _enqueue(self, publications: list[Publication]) -> None:
         self._publisher.waiting.extend(publications)
 
@@ -167,7 +172,7 @@ class BackgroundPublisher(PublishingListener):
             except Exception as error:  # If this thread died silently, callers would hang.
                 text = f"The publisher's thread failed with {type(error).__name__}: {error}"
                 with self._lock:
-                    self._fail_waiting(PublishError(text))
+                    self.fail_waiting(PublishError(text))
                     self._thread = None
 
     def _stay_connected(self) -> None:
@@ -207,14 +212,10 @@ class BackgroundPublisher(PublishingListener):
             return 0.0
 
         if failure.reason == failures.MISCONFIGURED:
-            self._fail_waiting(ConfigError(failure.text))
+            self.fail_waiting(ConfigError(failure.text))
             return disconnect.delay
 
         self.stall_reason = failure.text
         if not was_connected and failure.reconnect is not Reconnect.ALWAYS:
-            self._fail_waiting(RefusedError(failure.text))
+            self.fail_waiting(RefusedError(failure.text))
         return disconnect.delay
-
-    def _fail_waiting(self, error: Exception) -> None:
-        while self._publisher.waiting:
-            self._publisher.waiting.popleft().confirm.answer(error)

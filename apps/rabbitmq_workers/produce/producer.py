@@ -8,17 +8,14 @@ from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.errors import UnconfirmedError, UnroutableError
+from rabbitmq_workers.errors import UnroutableError
 from rabbitmq_workers.produce.progress import Progress
 from rabbitmq_workers.produce.reader import SourceReader
 from rabbitmq_workers.produce.source import CheckedSource
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import (
-    PUBLISH_METRICS,
-    ProducerMetrics,
-)
+from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS, ProducerMetrics
 
 
 class Producer(PublishingListener):
@@ -60,11 +57,6 @@ class Producer(PublishingListener):
             self._session.close()
         elif not self.blocked:
             self._enforce_confirm_timeout(self._session, now)
-
-    def give_up(self) -> None:
-        """End the reader's wait for confirms. Call this after the last session."""
-        while self._publisher.waiting:
-            self._publisher.waiting.popleft().confirm.answer(UnconfirmedError(self.stall_reason))
 
     def _flush(self) -> None:
         if monotonic() >= self._held_until:
