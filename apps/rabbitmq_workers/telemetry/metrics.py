@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from time import monotonic
+from typing import Any
 
 from prometheus_client import (
     GC_COLLECTOR,
@@ -103,6 +104,7 @@ class Metrics:
         self.status = Status()
         """The state behind the probes."""
         self.registry = CollectorRegistry()
+        self._common: dict[str, Any] = {"namespace": NAMESPACE, "registry": self.registry}
         self.disconnects = self._counter(
             "disconnects_total", "Connections that ended with an error", "reason"
         )
@@ -111,10 +113,10 @@ class Metrics:
 
     def gauge(self, name: str, text: str, value: Callable[[], float]) -> None:
         """Register a gauge that calls `value` at each scrape."""
-        Gauge(name, text, namespace=NAMESPACE, registry=self.registry).set_function(value)
+        Gauge(name, text, **self._common).set_function(value)
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
-        return Counter(name, text, labels, namespace=NAMESPACE, registry=self.registry)
+        return Counter(name, text, labels, **self._common)
 
 
 class PublishMetrics:
@@ -161,10 +163,7 @@ class ProducerMetrics(Metrics):
             "reason",
         )
         self.source_ended = Gauge(
-            "source_ended",
-            "1 if the source has ended in a Deployment",
-            namespace=NAMESPACE,
-            registry=self.registry,
+            "source_ended", "1 if the source has ended in a Deployment", **self._common
         )
 
 
@@ -191,9 +190,8 @@ class ConsumerMetrics(Metrics):
             "handler_seconds",
             "How long a handler ran",
             ["handler"],
-            namespace=NAMESPACE,
-            registry=self.registry,
             buckets=LATENCIES,
+            **self._common,
         )
 
         self._results: dict[str, dict[Result, Counter]] = {}
@@ -247,9 +245,7 @@ class ProcessMetrics(Collector):
         merged: dict[str, Metric] = {}
         for queue, metrics in self._by_queue.items():
             for source in metrics.registry.collect():
-                metric = merged.setdefault(
-                    source.name, Metric(source.name, source.documentation, source.type)
-                )
+                metric = merged.setdefault(source.name, _empty_copy(source))
                 for sample in _without_start_times(source):
                     labels = {**sample.labels, "queue": queue}
                     earlier = self._earlier.get(_series(sample.name, labels), 0.0)
