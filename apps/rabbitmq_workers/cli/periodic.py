@@ -77,9 +77,7 @@ def read_scheduled_time(job: str, now: datetime) -> datetime | None:
 
 def add_tick_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `tick`."""
-    command.add_argument(
-        "queue", metavar="QUEUE", type=terminal.queue_name, help="the periodic handler's queue"
-    )
+    terminal.add_queue(command, "queue", "the periodic handler's queue")
     command.add_argument("name", metavar="NAME", help="the periodic handler's name")
     command.add_argument("--job", required=True, help="the Job's name, used as the message's id")
     command.add_argument("--schedule", required=True, help="the CronJob's schedule")

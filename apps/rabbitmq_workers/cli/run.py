@@ -128,10 +128,9 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         metavar="module:app",
         help="the App or handler function, such as shop:app (default: MQ_HANDLER)",
     )
-    command.add_argument(
+    terminal.add_queue(
+        command,
         "queues",
+        "the queues to consume (default: MQ_QUEUE, MQ_QUEUES or all of the app's queues)",
         nargs="*",
-        metavar="QUEUE",
-        type=terminal.queue_name,
-        help="the queues to consume (default: MQ_QUEUE, MQ_QUEUES or all of the app's queues)",
     )

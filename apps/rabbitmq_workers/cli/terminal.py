@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from math import inf
 from threading import Thread
+from typing import Any
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link
@@ -43,6 +44,11 @@ def queue_name(text: str) -> str:
         advice = f"Use a printable name of 1 to {LONGEST_SHORT_STRING} bytes."
         raise argparse.ArgumentTypeError(f"{text!r} is invalid. {advice}")
     return text
+
+
+def add_queue(command: Any, name: str, text: str, nargs: str | None = None) -> None:
+    """Add an argument that names a queue, with this help text, to a parser or a group."""
+    command.add_argument(name, metavar="QUEUE", type=queue_name, nargs=nargs, help=text)
 
 
 def header(text: str) -> tuple[str, str]:

@@ -102,7 +102,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
                 return _list_all(queues, read, arguments)
             return _act_on_one(queue, read, arguments)
     except LinkError as error:
-        return terminal.fail(error.failure, str(error))
+        return terminal.fail(error.failure)
 
 
 def _act_on_one(queue: str, read: Read, arguments: argparse.Namespace) -> Exit:
@@ -293,14 +293,9 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     listing.add_argument("--each", action="store_true", help="print one row for each dead letter")
     _add_action(actions, "show", show)
 
-    count, name = terminal.positive(int), terminal.queue_name
     moving = _add_action(actions, "redrive", redrive)
-    moving.add_argument(
-        "--to",
-        metavar="QUEUE",
-        type=name,
-        help="move them to this queue (default: where each one failed)",
-    )
+    terminal.add_queue(moving, "--to", "move them to this queue (default: where each one failed)")
+    count = terminal.positive(int)
     moving.add_argument("--limit", metavar="N", type=count, help="move at most N dead letters")
 
     purging = _add_action(actions, "purge", purge)
@@ -312,11 +307,12 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
         name, help=act.__doc__, description=act.__doc__
     )
     action.set_defaults(act=act)
-    queue: dict[str, Any] = {"help": "the queue in which the messages failed, such as orders"}
+    text = "the queue in which the messages failed, such as orders"
     if act is list_letters:  # Only `list` has a default queue: the other actions must not guess.
         default = "(default in a worker's pod: all of the worker's queues)"
-        queue = {"nargs": "?", "help": f"{queue['help']} {default}"}
-    action.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, **queue)
+        terminal.add_queue(action, "queue", f"{text} {default}", nargs="?")
+    else:
+        terminal.add_queue(action, "queue", text)
     action.add_argument(
         "--exact", action="store_true", help="read QUEUE itself instead of QUEUE.dead"
     )

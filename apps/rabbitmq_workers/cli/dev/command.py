@@ -158,12 +158,8 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "app", metavar="module:app", help="the App or handler function, such as shop:app"
     )
-    command.add_argument(
-        "queues",
-        nargs="*",
-        metavar="QUEUE",
-        type=terminal.queue_name,
-        help="the queues to consume (default: all of the app's queues)",
+    terminal.add_queue(
+        command, "queues", "the queues to consume (default: all of the app's queues)", nargs="*"
     )
     command.add_argument(
         "--url",

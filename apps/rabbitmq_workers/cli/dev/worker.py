@@ -75,7 +75,7 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
         detail = f"The queues' policies could not be set. {error}"
         return terminal.fail(failures.ConnectionFailure("management", detail))
     except LinkError as error:
-        return terminal.fail(error.failure, str(error))
+        return terminal.fail(error.failure)
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error))
 
