@@ -120,11 +120,8 @@ class LetterReader:
 
 def _contains(body: bytes, text: str) -> bool:
     r"""Find the text as it was typed, or as JSON may escape it, such as \u00fc for ü."""
-    return os.fsencode(text) in body or _escape_non_ascii(text).encode() in body
-
-
-def _escape_non_ascii(text: str) -> str:
-    return "".join(char if char.isascii() else json.dumps(char).strip('"') for char in text)
+    escaped = "".join(char if char.isascii() else json.dumps(char).strip('"') for char in text)
+    return os.fsencode(text) in body or escaped.encode() in body
 
 
 Action = Callable[[Callable[[], LetterReader]], Exit]

@@ -5,6 +5,7 @@ import json
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from rabbitmq_workers import headers
@@ -67,31 +68,27 @@ class DeadLetter:
         """Read the failure from the headers, tolerating any value that a publisher has set."""
         table = message.headers
         redrives = read_count(table, headers.REDRIVES)
+        create = partial(cls, id=message.id, message_type=message.type, redrives=redrives)
 
         # Workers remove x-death from their copies. So if it is present, the broker dead-lettered
         # the message, and any headers about an exception are outdated or forged.
         if death := _last_death(table):
-            return cls(
-                id=message.id,
-                type=read_text(death, "reason") or UNKNOWN,
+            reason = read_text(death, "reason") or UNKNOWN
+            return create(
+                type=reason,
                 queue=read_text(death, "queue"),
                 time=_time(death.get("time")),
                 attempts=None,
-                redrives=redrives,
-                message_type=message.type,
-                message=EXPLANATIONS.get(read_text(death, "reason") or UNKNOWN),
+                message=EXPLANATIONS.get(reason),
                 exchange=read_text(death, "exchange"),
                 routing_key=_first_text(death.get("routing-keys")),
             )
 
-        return cls(
-            id=message.id,
+        return create(
             type=read_text(table, headers.EXCEPTION_TYPE) or UNKNOWN,
             queue=read_text(table, headers.FAILED_QUEUE),
             time=_time(table.get(headers.FAILED_AT)),
             attempts=read_count(table, headers.ATTEMPTS) or None,
-            redrives=redrives,
-            message_type=message.type,
             handler=read_text(table, headers.FAILED_HANDLER) or None,
             message=read_text(table, headers.EXCEPTION_MESSAGE),
             location=read_text(table, headers.EXCEPTION_LOCATION),

@@ -3,7 +3,6 @@
 import logging
 from collections import Counter
 from collections.abc import Hashable, Iterator
-from functools import cached_property
 from math import inf
 from time import monotonic
 
@@ -14,6 +13,7 @@ from rabbitmq_workers.amqp.link import Link, Received
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import LINGER
+from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.headers import (
     COUNTS,
     DELIVERY_COUNT,
@@ -82,6 +82,8 @@ class Scan:
         """The delivery tags to give back, by batch."""
         self._at_risk: dict[int, Received] = {}
         """Messages that a delivery limit may drop when they are given back, by tag."""
+        self._has_free_nacks = link.session.version >= FREE_NACKS_SINCE
+        """False if giving a message back is itself a failed delivery, so that each is at risk."""
         self._largest_body = 1
         self._logged_at = monotonic()
 
@@ -161,20 +163,13 @@ class Scan:
         self.seen += 1
         self._largest_body = max(self._largest_body, len(received.body))
         failures = read_count(received.properties.headers or {}, DELIVERY_COUNT)
-        if failures >= self._risky_count:
+        if failures >= AT_RISK_DELIVERIES or not self._has_free_nacks:
             self._at_risk[received.method.delivery_tag] = received
 
         if monotonic() >= self._logged_at + PROGRESS_SECONDS:
             self._logged_at = monotonic()
             logs.event("progress", read=self.seen, total=self.total)
         return received
-
-    @cached_property
-    def _risky_count(self) -> float:
-        """The delivery count from which requeuing a message may make the queue drop it."""
-        if self.link.session.version < (4, 3):
-            return 0  # Giving a message back is itself a failed delivery.
-        return AT_RISK_DELIVERIES
 
     def _give_back(self) -> None:
         """Requeue the messages that were read and not removed, and restore any that get dropped."""
@@ -183,7 +178,7 @@ class Scan:
 
         at_risk = list(self._at_risk.values())
         missing = self._nack_all()
-        if at_risk and self.link.session.version >= (4, 3):
+        if at_risk and self._has_free_nacks:
             # New arrivals can hide a loss from the count, so read the queue again. Not before 4.3,
             # where each read counts as a failed delivery and could drop more messages.
             at_risk = self._find_dropped(at_risk)
