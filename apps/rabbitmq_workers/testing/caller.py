@@ -12,7 +12,7 @@ from typing import Self
 
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.runners.event_loop import CLEANUP_SECONDS, EventLoop
-from rabbitmq_workers.consume.runners.invocation import Call, Invocation
+from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.timeouts import CANCEL_SECONDS, Deadline, Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Message, Result
@@ -121,26 +121,7 @@ class Caller:
 
     def _run_here(self, invocation: Invocation, messages: list[Message]) -> Failures:
         seconds = min(invocation.timeout, self._timeout)
-        deadline = Deadline()
-        watch = current_watch.get()
-        has_returned = Event()
-
-        def interrupt() -> None:
-            # As in a worker, a cancelled task gets time to end.
-            if watch.task and has_returned.wait(CANCEL_SECONDS):
-                return
-            deadline.enforce(inf)  # With `inf` as the time, this works even on a frozen clock.
-
-        def invoke(call: Call) -> object:
-            timer = Timer(seconds, interrupt)
-            try:
-                timer.start()
-                return invocation.invoke(call)
-            finally:
-                timer.cancel()
-                has_returned.set()
-
-        failures = invocation.run(deadline.limit(invoke, seconds), messages)
+        failures = invocation.run(limit(invocation.invoke, seconds, current_watch.get()), messages)
         for failure in failures.values():
             if failure.result is Result.TIMEOUT and seconds < invocation.timeout:
                 raise self._timeout_error(invocation) from failure.error
@@ -172,6 +153,34 @@ class Caller:
             f"The handler {invocation.name!r} didn't return within {self._timeout:g} s. If it needs"
             " longer, pass a higher timeout to MemoryBroker."
         )
+
+
+def limit[Argument](
+    work: Callable[[Argument], object], seconds: float, watch: Watch, *, cancels_task: bool = False
+) -> Callable[[Argument], object]:
+    """Like `Deadline.limit`, with a timer in place of the runner that enforces the deadline."""
+    deadline = Deadline()
+    has_returned = Event()
+
+    def interrupt() -> None:
+        if cancels_task:
+            watch.cancel_task()
+
+        # As in a worker, a cancelled task gets time to end.
+        if watch.task and has_returned.wait(CANCEL_SECONDS):
+            return
+        deadline.enforce(inf)  # With `inf` as the time, this works even on a frozen clock.
+
+    def timed(argument: Argument) -> object:
+        timer = Timer(seconds, interrupt)
+        try:
+            timer.start()
+            return work(argument)
+        finally:
+            timer.cancel()
+            has_returned.set()
+
+    return deadline.limit(timed, seconds)
 
 
 def find_running_loop() -> asyncio.AbstractEventLoop | None:

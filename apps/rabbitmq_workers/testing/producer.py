@@ -5,12 +5,10 @@ from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, 
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import copy_context
 from functools import partial
-from math import inf
-from threading import Event, Timer
 
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.runners.event_loop import EventLoop, finish_in_time
-from rabbitmq_workers.consume.runners.timeouts import CANCEL_SECONDS, Deadline, Watch, current_watch
+from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Body
 from rabbitmq_workers.produce.async_source import Publish, read_async_source, run_on_loop
@@ -20,7 +18,12 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry.metrics import Status
-from rabbitmq_workers.testing.caller import BorrowedLoop, find_django_bridge, find_running_loop
+from rabbitmq_workers.testing.caller import (
+    BorrowedLoop,
+    find_django_bridge,
+    find_running_loop,
+    limit,
+)
 
 Source = Callable[[], Iterable[object] | AsyncIterable[object]]
 
@@ -35,32 +38,16 @@ def run_source(
     status.connected = True
     reader = SourceReader(open_source(source, name), settings, sender, Drain(0), status)
 
-    deadline = Deadline()
     watch = Watch(timeout, name)
-    has_returned = Event()
-
-    def interrupt() -> None:
-        watch.cancel_task()
-        if not (watch.task and has_returned.wait(CANCEL_SECONDS)):
-            deadline.enforce(inf)
-
-    timer = Timer(timeout, interrupt)
-
-    def run(reader: SourceReader) -> None:
-        timer.start()
-        reader.run(partial(_run_async_source, loop, watch))
-
+    run = limit(reader.run, timeout, watch, cancels_task=True)
     try:
-        deadline.limit(run, timeout)(reader)
+        run(partial(_run_async_source, loop, watch))
     except HandlerTimeout as error:
         raise TimeoutError(
             f"The source {name!r} didn't end within {timeout:g} s. If the source is endless, pass"
             " count to produce(), and make the source yield [] while it waits. Otherwise, pass a"
             " higher timeout to MemoryBroker."
         ).with_traceback(error.__traceback__) from None
-    finally:
-        timer.cancel()
-        has_returned.set()
 
 
 def _run_async_source(
