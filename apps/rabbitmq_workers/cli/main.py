@@ -17,11 +17,9 @@ from rabbitmq_workers.runtime.shutdown import Exit
 class _Parser(argparse.ArgumentParser):
     """Lists the settings only for --help: reading their descriptions would slow every start."""
 
-    create_epilog: Callable[[], str | None] | None = None
-
     def format_help(self, formatter: argparse.HelpFormatter | None = None) -> str:
-        if self.create_epilog:
-            self.epilog = self.create_epilog()
+        if command := self.get_default("run"):
+            self.epilog = epilog(command.__name__)
         return super().format_help(formatter)
 
 
@@ -55,7 +53,6 @@ def _create_parser() -> argparse.ArgumentParser:
             description=description,
             formatter_class=argparse.RawDescriptionHelpFormatter,
         )
-        command.create_epilog = partial(epilog, function.__name__)
         command.set_defaults(run=function)
         return command
 

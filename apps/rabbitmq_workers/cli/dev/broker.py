@@ -109,14 +109,11 @@ def _container_launch(amqp: int, management: int) -> Launch | None:
 
 def _is_usable(engine: str) -> bool:
     """Return whether Docker or Podman responds: an installed client may have no daemon."""
-    if not shutil.which(engine):
-        return False
-
     try:
-        result = subprocess.run([engine, "info"], capture_output=True, timeout=20, check=False)
-    except subprocess.TimeoutExpired:
+        subprocess.run([engine, "info"], capture_output=True, timeout=20, check=True)
+    except OSError, subprocess.SubprocessError:
         return False
-    return result.returncode == 0
+    return True
 
 
 def _rootless_launch(amqp: int, management: int) -> Launch:

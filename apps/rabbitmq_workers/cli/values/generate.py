@@ -127,12 +127,10 @@ def dump(values: Values) -> str:
     """Return YAML from which Helm reads the same strings, with readable blocks where it can."""
 
     class Dumper(yaml.SafeDumper):
-        pass
+        def represent_str(self, data: str) -> yaml.ScalarNode:
+            return self.represent_scalar("tag:yaml.org,2002:str", data, _style(data))
 
-    def represent(dumper: Dumper, text: str) -> yaml.ScalarNode:
-        return dumper.represent_scalar("tag:yaml.org,2002:str", text, _style(text))
-
-    Dumper.add_representer(str, represent)
+    Dumper.add_representer(str, Dumper.represent_str)
     return yaml.dump(values, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=sys.maxsize)
 
 
