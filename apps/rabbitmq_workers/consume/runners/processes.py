@@ -14,7 +14,6 @@ from contextvars import copy_context
 from dataclasses import replace
 from multiprocessing.connection import Connection
 from threading import Lock, Thread, Timer
-from types import TracebackType
 from typing import Any
 
 from prometheus_client import REGISTRY
@@ -324,10 +323,10 @@ class Child:
 
     def __init__(self, connection: Connection[Any, Any], inspection: Connection[Any, Any]) -> None:
         self._connection = connection
-        self._responder = Responder(inspection, self._locate)
         self._loop = EventLoop()
         # The parent enforces timeouts. This watch only serves to find the handler's stack.
         self._watch = Watch(math.inf, NO_HANDLER)
+        self._responder = Responder(inspection, lambda: self._loop.locate(self._watch))
         self._invocations: dict[str, Invocation] = {}
         self._lifespan: RunningLifespan | None = None
         self._shutdown_timeout = 0.0
@@ -414,6 +413,3 @@ class Child:
             self._connection.send((cause, attempt))
             return bool(self._connection.recv())
         return True
-
-    def _locate(self) -> TracebackType | None:
-        return self._loop.locate(self._watch)
