@@ -18,7 +18,6 @@ from opentelemetry.trace import (
     get_current_span,
     get_tracer,
     set_span_in_context,
-    use_span,
 )
 
 from rabbitmq_workers.message import Message, Outgoing, text_headers
@@ -60,15 +59,15 @@ class Spans:
         """Record a handler's call. A batch starts its own trace, linked to each message's."""
         parent = _extract_context(given, Context()) if isinstance(given, Message) else Context()
         span = self._start_process_span(given, parent)
-        with (
-            _use_context(parent),
-            use_span(span, end_on_exit=True, record_exception=False, set_status_on_exception=False),
-        ):
-            try:
-                yield
-            except BaseException as error:
-                _record_error(span, error)
-                raise
+        token = attach(set_span_in_context(span, parent))  # The handler also sees the baggage.
+        try:
+            yield
+        except BaseException as error:
+            _record_error(span, error)
+            raise
+        finally:
+            detach(token)
+            span.end()
 
     def _start_process_span(self, given: Message | list[Message], parent: Context) -> Span:
         first = given[0] if isinstance(given, list) else given
@@ -86,16 +85,6 @@ class Spans:
             if origin.is_valid:
                 links.append(Link(origin))
         return _tracer.start_span(name, parent, SpanKind.CONSUMER, attributes, links)
-
-
-@contextmanager
-def _use_context(context: Context) -> Iterator[None]:
-    """Make a message's context the current one, so that the handler sees its baggage."""
-    token = attach(context)
-    try:
-        yield
-    finally:
-        detach(token)
 
 
 def _propagator() -> TextMapPropagator:
