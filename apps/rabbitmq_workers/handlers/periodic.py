@@ -4,6 +4,7 @@ A schedule is read as Kubernetes reads it, which uses github.com/robfig/cron/v3.
 """
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta, tzinfo
 from time import time
@@ -221,9 +222,7 @@ def _parse_number(text: str) -> int:
 def _load_zone(name: object) -> tzinfo:
     # The database's folder also has files such as `localtime`, which a cluster may lack.
     if isinstance(name, str) and name[:1].isupper():
-        try:
+        with suppress(KeyError, ValueError, OSError):
             return ZoneInfo(name)
-        except KeyError, ValueError, OSError:
-            pass
 
     raise ConfigError(f"The time zone {name!r} is unknown. Use a name such as Europe/Berlin.")

@@ -3,7 +3,7 @@
 import itertools
 import logging
 import secrets
-from collections.abc import AsyncGenerator, Callable, Generator
+from collections.abc import AsyncGenerator, Callable
 from contextlib import closing
 from math import inf
 from threading import Lock
@@ -92,7 +92,8 @@ class SourceReader:
             if isinstance(items, AsyncGenerator):
                 has_ended = run_async(items, self._take)
             else:
-                has_ended = self._run_regular_source(items)
+                with closing(items):
+                    has_ended = all(self._take(item) for item in items)
             self.has_source_ended = has_ended and not self._drain.requested
         finally:
             self._has_returned = True
@@ -109,11 +110,6 @@ class SourceReader:
         if self._drain.requested:
             return 0
         return (self._settings.count or inf) - self._taken
-
-    def _run_regular_source(self, items: Generator[Body]) -> bool:
-        """Publish and close a source. Returns True if it has reached its end."""
-        with closing(items):
-            return all(self._take(item) for item in items)
 
     def _take(self, item: Body) -> bool:
         self.is_closing = not self._publish_item(item)

@@ -670,14 +670,12 @@ def _as_app(app: App | Mapping[str, Callable[..., object]] | None) -> App:
 
     if isinstance(app, App):
         import_own_modules(app)
-        check_app(app)
-        return app
-
-    if not (isinstance(app, Mapping) and app and all(map(callable, app.values()))):
+    elif isinstance(app, Mapping) and app and all(map(callable, app.values())):
+        app = wrap_functions(app)
+    else:
         raise ConfigError(
             f"MemoryBroker can't run {app!r}. Pass an App, or a handler for each queue, as in"
             f' MemoryBroker({{"orders": book}}).'
         )
-    functions = wrap_functions(app)
-    check_app(functions)
-    return functions
+    check_app(app)
+    return app
