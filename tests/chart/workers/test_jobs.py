@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release, ValuesError, load_values
+from chartproof import render as render_chart
 from chartproof.chart.values import merge
 from devcluster import CHART
 from tests.chart.support.pods import container, helm_test_pod, pod_specs, violations
@@ -83,6 +84,12 @@ def test_kind_job_is_refused_with_the_kinds_that_exist(
 
     with pytest.raises(ValuesError, match=rf"{section}\.kind.*Deployment.*CronJob"):
         render(merge(values, {section: {"kind": "Job"}}))
+
+
+def test_kind_job_never_becomes_a_deployment_without_the_schema(chart) -> None:
+    release = render_chart(chart.without_schema, {"producer": {**SOURCE, "kind": "Job"}})
+
+    assert [each.short_name for each in release.of_kind("CronJob")] == ["producer"]
 
 
 def test_error_about_another_kind_does_not_offer_job(render: Render) -> None:
