@@ -217,7 +217,7 @@ def default_prefetch(options: QueueOptions, longest_timeout: float | None) -> in
     if options["single_active_consumer"]:
         calls = 1  # A prefetched message would overtake one that fails.
     elif longest_timeout:
-        in_time = int(DEFAULT_TIMEOUT / longest_timeout)
+        in_time = int((DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS) / longest_timeout)
         calls = min(calls, max(1, in_time - 1))
 
     return min(calls * options["concurrency"] * options["batch"], LARGEST_PREFETCH)

@@ -2,7 +2,6 @@
 
 from collections.abc import Container
 from time import monotonic, time
-from typing import Any
 
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE
 from rabbitmq_workers.consume.delivery import Delivery, identity
@@ -27,8 +26,8 @@ class OrderedBatchConsumer(SingleActiveConsumer):
     3. `_restore_order`: they have come back, and move ahead of the later messages.
     """
 
-    def __init__(self, *arguments: Any) -> None:
-        super().__init__(*arguments)
+    def __post_init__(self) -> None:
+        super().__post_init__()
         self.scheduler.keep_in_place = self._hold
         self._due_at: dict[int, float] = {}
         """When each failed message in the backlog is due, by tag."""

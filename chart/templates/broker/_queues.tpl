@@ -180,7 +180,7 @@ Usage: dict "root" $ "name" NAME "overrides" (its entry)
 
 {{/*
 Prints a default for a queue's consumerTimeoutSeconds, if a handler may run for longer than the 1800
-seconds for which RabbitMQ waits. The formula is that of consumer_timeout in the library's options.py.
+seconds for which RabbitMQ waits. The formula is that of ConsumerSpec.consumer_timeout in the library.
 Usage: dict "root" $ "name" NAME "queue" QUEUE
 */}}
 {{- define "rabbitmq-workers.queue.consumerTimeout" -}}

@@ -241,8 +241,8 @@ Usage: dict "componentValues" VALUES "share" FRACTION
   {{- $limits := $values.resources.limits | default dict -}}
   {{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
     {{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
-    {{- $share := mulf (include "rabbitmq-workers.amount" $limit) $.share -}}
-    {{- $amount := maxf $share (include "rabbitmq-workers.amount" $request) -}}
+    {{- $part := mulf (include "rabbitmq-workers.amount" $limit) $.share -}}
+    {{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
 
     {{- /* Round up to whole millicores, or to whole KiB. */ -}}
     {{- $unit := eq $name "cpu" | ternary "m" "Ki" -}}

@@ -1,4 +1,4 @@
-"""Strings that programs read: environment variables, arguments and configuration data."""
+"""Strings that programs read: environment variables, arguments, scripts and configuration data."""
 
 import base64
 import re
@@ -84,7 +84,7 @@ def without_comments(text: str) -> str:
 
 
 def is_conditional(script: str, *words: str) -> bool:
-    """Return whether a shell script has lines with all the words, only in branches or functions."""
+    """Return whether some line has all the words, and each such line is in a branch or function."""
     depths = [depth for line, depth in _nesting(script) if all(word in line for word in words)]
     return bool(depths) and all(depths)
 

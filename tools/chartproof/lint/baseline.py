@@ -88,7 +88,7 @@ class Baseline:
     def save(self) -> None:
         """Write the baseline, leaving out deleted charts. Delete the file if it has no entries."""
         body = {
-            chart: [{key: text for key, text in it._asdict().items() if text} for it in entries]
+            chart: [_non_empty_fields(entry) for entry in entries]
             for chart, entries in sorted(self._entries.items())
             if entries and (self._root / chart).exists()
         }
@@ -118,6 +118,10 @@ def _scope(finding: Finding) -> str:
     # Findings about invalid YAML in one file have much the same message, so only the case's name,
     # which lists its `--set` options, tells them apart.
     return finding.cases[0] if finding.kind is ProblemKind.INVALID_YAML else _GENERATED
+
+
+def _non_empty_fields(entry: Entry) -> dict[str, str]:
+    return {name: value for name, value in entry._asdict().items() if value}
 
 
 def _read_entry(node: Node) -> Entry:

@@ -122,12 +122,12 @@ def as_github(findings: Sequence[Finding], _: Sequence[Waived] = ()) -> str:
 def _annotation(finding: Finding) -> str:
     command = "notice" if finding.severity is Severity.NOTE else str(finding.severity)
     properties = {"file": finding.template, "line": str(finding.line or ""), "title": finding.rule}
-    listed = ",".join(
-        f"{name}={_escape_for_github(value).replace(':', '%3A').replace(',', '%2C')}"
-        for name, value in properties.items()
-        if value
-    )
+    listed = ",".join(f"{name}={_escape_property(it)}" for name, it in properties.items() if it)
     return f"::{command} {listed}::{_escape_for_github(describe(finding))}"
+
+
+def _escape_property(text: str) -> str:
+    return _escape_for_github(text).replace(":", "%3A").replace(",", "%2C")
 
 
 def _escape_for_github(text: str) -> str:

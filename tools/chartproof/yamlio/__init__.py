@@ -155,7 +155,7 @@ def load_all(text: str) -> list[Any]:
 
 
 def check_limits(text: str, file: object) -> None:
-    """Raise InputError if a text exceeds a limit of `limits`. Leave its syntax to Helm."""
+    """Raise InputError if a text exceeds a limit of depth or aliases. Leave its syntax to Helm."""
     try:
         compose(text.replace(_LINE_WITH_BOM, "\n"))
     except limits.LimitError as error:

@@ -47,7 +47,8 @@ def _changed_type(pair: Pair) -> Iterator[Change]:
         return
 
     message = f"is {new} instead of {old}"
-    if old in _SERVICE_TYPES and new in _SERVICE_TYPES[_SERVICE_TYPES.index(old) :]:
+    are_known = old in _SERVICE_TYPES and new in _SERVICE_TYPES
+    if are_known and _SERVICE_TYPES.index(new) > _SERVICE_TYPES.index(old):
         level = Level.MINOR
     else:
         level = Level.MAJOR

@@ -26,7 +26,11 @@ _PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])
 
 def builder[**P](check: Callable[Concatenate[Node, P], Iterator[Violation]]) -> Callable[P, Check]:
     """Let a table leave out the node, as in `required("name")`. `validate` passes it later."""
-    return lambda *args, **kwargs: lambda node: check(node, *args, **kwargs)
+
+    def build(*args: P.args, **kwargs: P.kwargs) -> Check:
+        return lambda node: check(node, *args, **kwargs)
+
+    return build
 
 
 def is_integer(value: Any) -> bool:
