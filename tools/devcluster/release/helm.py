@@ -6,16 +6,19 @@ import subprocess
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import Any
 
 from chartproof import yamlio
 from chartproof.errors import ChartproofError
+from devcluster import CHART
 from devcluster.engine import Cluster
 from devcluster.host.programs import HELM
 
 POLL_SECONDS = 1.0
+INSTALL_TIMEOUT_SECONDS = 600
+UNINSTALL_TIMEOUT_SECONDS = 180
+TEST_TIMEOUT_SECONDS = 180
 KEPT_REVISIONS = 5
 KUBECONFIG_OVERRIDES = (
     "HELM_KUBEAPISERVER",
@@ -71,9 +74,7 @@ class Helm:
             raise
         return [Revision(revision["revision"], revision["status"]) for revision in revisions]
 
-    def upgrade(
-        self, chart: Path, values: Mapping[str, Any], timeout_s: int, poll: Callable[[], None]
-    ) -> None:
+    def upgrade(self, values: Mapping[str, Any], poll: Callable[[], None]) -> None:
         """Install or upgrade the release, and wait until all of it is ready.
 
         Calls `poll` every second. If that raises, Helm stops and marks the revision as failed.
@@ -84,13 +85,13 @@ class Helm:
             file.flush()
             self._run(
                 "upgrade",
-                str(chart),
+                str(CHART),
                 "--install",
                 "--reset-values",
                 f"--values={file.name}",
                 f"--history-max={KEPT_REVISIONS}",
                 "--wait",
-                f"--timeout={timeout_s}s",
+                f"--timeout={INSTALL_TIMEOUT_SECONDS}s",
                 poll=poll,
             )
 
@@ -98,13 +99,14 @@ class Helm:
         """Roll back to a revision without waiting."""
         self._run("rollback", str(revision))
 
-    def uninstall(self, timeout_s: int) -> None:
+    def uninstall(self) -> None:
         """Uninstall the release, if it exists, and wait until its objects are gone."""
-        self._run("uninstall", "--ignore-not-found", "--wait", f"--timeout={timeout_s}s")
+        timeout = f"--timeout={UNINSTALL_TIMEOUT_SECONDS}s"
+        self._run("uninstall", "--ignore-not-found", "--wait", timeout)
 
-    def test(self, timeout_s: int) -> None:
+    def test(self) -> None:
         """Run the chart's tests."""
-        self._run("test", f"--timeout={timeout_s}s")
+        self._run("test", f"--timeout={TEST_TIMEOUT_SECONDS}s")
 
     def _run(self, action: str, *arguments: str, poll: Callable[[], None] = lambda: None) -> str:
         target = self.target

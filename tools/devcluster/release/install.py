@@ -14,15 +14,11 @@ from kr8s.objects import Namespace
 
 from chartproof.chart.values import load_values, merge
 from chartproof.errors import ChartproofError
-from devcluster import CHART
 from devcluster.engine import PodStatus
 from devcluster.progress import Progress
 from devcluster.release.helm import Helm, HelmError, Revision, Target
 from devcluster.release.watch import API_ERRORS, Watch, is_hook, name, pod_status
 
-INSTALL_TIMEOUT_SECONDS = 600
-UNINSTALL_TIMEOUT_SECONDS = 180
-TEST_TIMEOUT_SECONDS = 180
 SHOWN_WARNINGS = 8
 # Give up if a pod is in one of these states this many seconds or more after the install began.
 # ErrImageNeverPull can be temporary: after a reboot, pods start before their images are loaded
@@ -70,20 +66,19 @@ def _upgrade(helm: Helm, values: Mapping[str, Any], poll: Callable[[], None]) ->
     where it would override `workerDefaults` in a later `helm upgrade --reuse-values`.
     """
     try:
-        helm.upgrade(CHART, values, INSTALL_TIMEOUT_SECONDS, poll)
+        helm.upgrade(values, poll)
     except HelmError as error:
         requests = SAMPLE_REQUEST.findall(str(error))
         if not requests:
             raise
-        with_samples = merge(values, load_values(sets=requests))
-        helm.upgrade(CHART, with_samples, INSTALL_TIMEOUT_SECONDS, poll)
+        helm.upgrade(merge(values, load_values(sets=requests)), poll)
 
 
 def run_tests(target: Target, progress: Progress) -> None:
     """Run `helm test`. Raises ChartproofError with the tests' logs if one fails."""
     with progress.step("run helm test"):
         try:
-            Helm(target).test(TEST_TIMEOUT_SECONDS)
+            Helm(target).test()
         except HelmError as error:
             watch = Watch(target)
             tests = [pod for pod in watch.pods() if is_hook(pod)]
@@ -97,7 +92,7 @@ def uninstall(target: Target, progress: Progress) -> bool:
     if not helm.history():
         return False
     with progress.step("uninstall the release"):
-        helm.uninstall(UNINSTALL_TIMEOUT_SECONDS)
+        helm.uninstall()
     return True
 
 
@@ -117,7 +112,7 @@ def recover(helm: Helm, progress: Progress) -> bool:
     good = last_good(history)
     if good is None:
         progress.note(f"{helm.target.release}: the last install did not finish, removing it")
-        helm.uninstall(UNINSTALL_TIMEOUT_SECONDS)
+        helm.uninstall()
         return False
 
     if history[-1].pending:
