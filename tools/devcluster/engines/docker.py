@@ -186,7 +186,9 @@ class KindEngine(DockerEngine):
     def _create(self) -> None:
         create = [_kind(), "create", "cluster", "--name", self.cluster, "--wait", "180s"]
         create += ["--config", "-", "--kubeconfig", str(self._kubeconfig())]
-        if version := requested_version() or _default_kind_version():
+        # The user's own kind may not support the node image of the version that we test with.
+        default = None if shutil.which("kind") else DEFAULT_KUBERNETES
+        if version := requested_version() or default:
             create += ["--image", f"kindest/node:v{version}"]
 
         result = run(create, input=json.dumps(self._config()), check=False)
@@ -209,14 +211,6 @@ class KindEngine(DockerEngine):
         if self.nodes > 1:
             config["kubeadmConfigPatches"] = [json.dumps(NO_TAINTS)]
         return config
-
-
-def _default_kind_version() -> str | None:
-    """Return the Kubernetes version that we test with.
-
-    Return None if the user has their own kind, which may not support that version's node image.
-    """
-    return None if shutil.which("kind") else DEFAULT_KUBERNETES
 
 
 def _has_kind() -> bool:

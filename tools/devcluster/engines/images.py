@@ -144,7 +144,7 @@ def _image(name: str, tag: str) -> Image:
 
 
 def _build(builder: Builder, context: Path, image: Image, options: Sequence[str]) -> None:
-    """Build an image and save it as its archive."""
+    """Build an image, save it as its archive, and keep only the newest archives."""
     reference = image.reference
     arguments: list[str | Path] = ["--tag", reference, *options, *build_arguments(), context]
 
@@ -160,7 +160,10 @@ def _build(builder: Builder, context: Path, image: Image, options: Sequence[str]
         run(["buildah", "push", reference, f"oci-archive:{archive}:{reference}"])
 
     once(image.archive, with_docker if builder == "docker" else with_buildah)
-    _prune(image.archive.parent)
+
+    archives = image.archive.parent.glob("[0-9a-f]*.tar")
+    for old in sorted(archives, key=os.path.getmtime)[:-KEPT_ARCHIVES]:
+        remove(old)
 
 
 def _import_python() -> str:
@@ -172,10 +175,3 @@ def _import_python() -> str:
     if known != oci.manifest_digest(python.archive):
         run(["buildah", "pull", f"oci-archive:{python.archive}"])
     return python.reference
-
-
-def _prune(folder: Path) -> None:
-    """Keep the newest archives only."""
-    archives = sorted(folder.glob("[0-9a-f]*.tar"), key=lambda file: file.stat().st_mtime)
-    for archive in archives[:-KEPT_ARCHIVES]:
-        remove(archive)

@@ -145,7 +145,7 @@ def mirror() -> str:
 
     sites = _mirrors()
     if not sites and os.geteuid() == 0:  # apt identifies Debian mirrors only after an update.
-        _update()
+        _fetch(*_WAIT_FOR_LOCK, "update")
         sites = _mirrors()
     if not sites:
         raise ChartproofError(
@@ -181,17 +181,13 @@ def install_missing(*tools: str) -> None:
             command = f"apt-get update && apt-get install {' '.join(packages)}"
             raise ChartproofError(f"{message}. Run as root: {command}")
 
-        _update()
+        _fetch(*_WAIT_FOR_LOCK, "update")
         quiet = {"DEBIAN_FRONTEND": "noninteractive"}
         run(["dpkg", "--configure", "--pending"], env=quiet, check=False)  # after a Ctrl-C
 
         install = [*_WAIT_FOR_LOCK, "install", "--yes", "--no-install-recommends", *packages]
         _fetch(*install, "--download-only")
         run(["apt-get", *install], env=quiet)
-
-
-def _update() -> None:
-    _fetch(*_WAIT_FOR_LOCK, "update")
 
 
 def _fetch(*arguments: str, folder: Path | None = None) -> None:

@@ -211,7 +211,4 @@ def _ranges(instance: str, numbers: Sequence[int]) -> Iterator[str]:
     for _, group in groupby(enumerate(numbers), key=lambda pair: pair[1] - pair[0]):
         consecutive = [number for _, number in group]
         first, last = consecutive[0], consecutive[-1]
-        if first == last:
-            yield f"{instance}-{first}"
-        else:
-            yield f"{instance}-{first} to -{last}"
+        yield f"{instance}-{first}" if first == last else f"{instance}-{first} to -{last}"

@@ -2,9 +2,10 @@
 
 import ssl
 from base64 import b64decode
+from contextlib import AbstractContextManager
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import Any, Self
+from typing import Any
 from urllib.parse import quote
 
 import httpx
@@ -22,7 +23,7 @@ COLLECTIONS = {
 }
 
 
-class Api:
+class Api(AbstractContextManager["Api"]):
     """A client for a kubeconfig that `pki.kubeconfig` wrote. Use it as a context manager."""
 
     def __init__(self, kubeconfig: Path) -> None:
@@ -40,9 +41,6 @@ class Api:
         self._client = httpx.Client(
             base_url=cluster["server"], verify=context, timeout=TIMEOUT_SECONDS, trust_env=False
         )
-
-    def __enter__(self) -> Self:
-        return self
 
     def __exit__(self, *_: object) -> None:
         self._client.close()

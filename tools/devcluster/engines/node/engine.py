@@ -107,7 +107,8 @@ class NodeEngine:
         with locked(cluster.lock, partial(progress.note, busy)):
             version = cluster_version(cluster)
             software = _download(version, progress)
-            nodes = self._nodes_to_start(cluster)
+            # Also start any further nodes that the cluster had before.
+            nodes = [it for it in cluster.nodes() if it.number <= self._nodes or it.folder.exists()]
 
             with progress.step(f"start Kubernetes {version} on {pluralize(len(nodes), 'node')}"):
                 once(cluster.version_file, lambda part: part.write_text(version))
@@ -137,11 +138,6 @@ class NodeEngine:
                 stop_node(node)
             network.remove_namespace(cluster.switch)
             remove(cluster.folder)
-
-    def _nodes_to_start(self, cluster: ClusterLayout) -> Sequence[NodeLayout]:
-        """Return the requested nodes, plus any that the cluster had before."""
-        requested = cluster.nodes(self._nodes)
-        return [node for node in cluster.nodes() if node in requested or node.folder.exists()]
 
 
 def cluster_version(cluster: ClusterLayout) -> str:

@@ -74,11 +74,9 @@ def supervise(components: Sequence[Component], logs: Path) -> None:
 def _can_start(component: Component) -> bool:
     if not component["after"]:
         return True
-    connection = connect(_address(component["after"]))
-    if connection is None:
-        return False
-    connection.close()
-    return True
+    if connection := connect(_address(component["after"])):
+        connection.close()
+    return connection is not None
 
 
 def _spawn(component: Component, logs: Path) -> int:
