@@ -4,8 +4,6 @@ The reconciler would stop at the same conflicts, but by then the workers run, an
 consume from somebody else's queue.
 """
 
-from contextlib import closing
-
 from admin.common.errors import AdminError, LoginError
 from admin.common.findings import REFUSED, show, show_findings
 from admin.common.fixed_settings import change_findings
@@ -22,7 +20,7 @@ def admit(settings: Settings) -> bool:
     try:
         release = settings.release()
         wait_for_network(settings.address())
-        with closing(connect(settings, release)) as api:
+        with connect(settings, release) as api:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))
             changes = change_findings(api, settings, release.owner, release.vhost)

@@ -1,7 +1,6 @@
 """One report on the brokers, the queues, the drift and the chart's warnings."""
 
 from collections.abc import Iterator, Sequence
-from contextlib import closing
 from dataclasses import dataclass
 from time import monotonic, sleep
 
@@ -130,7 +129,7 @@ def _read_queues(
 
     # In a split cluster, the largest part knows the most queues.
     broker = max(candidates, key=lambda broker: len(broker.members))
-    with closing(connect(settings, release, broker.host)) as api:
+    with connect(settings, release, broker.host) as api:
         queues = read_queues(api, release)
         leaderless = leaderless_findings(api, select_own(queues, release), release)
         unroutable = route_findings(api, release)

@@ -6,7 +6,7 @@ import socket
 import ssl
 from base64 import b64encode
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from time import monotonic, sleep
@@ -44,7 +44,7 @@ def list_path(collection: str, release: Release) -> str:
     return path(collection, release.vhost) if release.is_external else collection
 
 
-class Management:
+class Management(AbstractContextManager["Management"]):
     """A client of the management API. Requests raise ApiError or UnreachableError.
 
     It keeps one connection, so that the same broker answers a series of requests, even behind a
@@ -128,6 +128,10 @@ class Management:
     def close(self) -> None:
         """Close the connection. The next request opens another."""
         self._connection.close()
+
+    def __exit__(self, *_: object) -> None:
+        """Close the connection."""
+        self.close()
 
     def __str__(self) -> str:
         """Return the address."""

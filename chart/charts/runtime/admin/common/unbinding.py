@@ -6,7 +6,7 @@ the bindings that replace these don't exist yet. So the next reconciler deletes 
 """
 
 import json
-from contextlib import closing, suppress
+from contextlib import suppress
 
 from admin.common.definitions import (
     BROKER_OWNER,
@@ -34,10 +34,10 @@ def mark_leaving_bindings(settings: Settings, *, is_external: bool) -> None:
         if leaving and is_external:
             release = settings.release()
             wait_for_network(settings.address())
-            with closing(connect(settings, release)) as api:
+            with connect(settings, release) as api:
                 _mark(api, [{**each, "vhost": release.vhost} for each in leaving], release.owner)
         elif leaving:
-            with closing(log_in(settings, settings.logins())) as api:
+            with log_in(settings, settings.logins()) as api:
                 _mark(api, leaving, BROKER_OWNER)
     except Exception as error:
         show(f"rollback guard: the last revision's bindings stay ({describe_error(error)})")

@@ -7,7 +7,7 @@ import argparse
 import signal
 import sys
 from collections.abc import Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import replace
 
 from admin.brokers.cluster import Version
@@ -50,7 +50,7 @@ def _prepare_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
 def _check_queues(settings: Settings) -> bool:
     """Refuse a change that can't apply. If no broker answers, the upgrade may be their repair."""
     try:
-        with closing(log_in(settings, settings.logins())) as api:
+        with log_in(settings, settings.logins()) as api:
             findings = list(change_findings(api, settings, BROKER_OWNER))
     except (UnreachableError, ApiError, LoginError) as error:
         show(f"upgrade guard: the queues were not checked ({error})")

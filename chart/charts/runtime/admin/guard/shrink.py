@@ -5,7 +5,7 @@ step starts from what the cluster has now, so a second run finishes an interrupt
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
 from functools import partial
 from math import inf
 from time import monotonic, sleep
@@ -64,7 +64,7 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
         return True
 
     try:
-        with closing(log_in(settings, settings.logins(), host_of(staying[0]))) as api:
+        with log_in(settings, settings.logins(), host_of(staying[0])) as api:
             return Shrink(settings, api, staying).run()
     except AdminError as error:
         show(f"scale-down: stopped: {error}")
@@ -110,7 +110,7 @@ def _await_stable_members(settings: Settings, leaving_hosts: Sequence[str]) -> l
 
 
 def _read_members(settings: Settings, host: str = "") -> list[str]:
-    with closing(log_in(settings, settings.logins(), host)) as api:
+    with log_in(settings, settings.logins(), host) as api:
         stop_holder(api)
         return [node.name for node in read_nodes(api)]
 

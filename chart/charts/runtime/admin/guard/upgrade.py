@@ -4,7 +4,6 @@ Sources: https://www.rabbitmq.com/docs/upgrade, and the release notes of 4.0.1 a
 """
 
 from collections.abc import Iterator, Mapping
-from contextlib import closing
 from dataclasses import dataclass, replace
 
 from admin.brokers.cluster import Node, Series, Version, read_nodes
@@ -120,7 +119,7 @@ def check_rollback(settings: Settings, target: Version | None) -> bool:
 
 
 def _read_cluster(settings: Settings) -> Cluster:
-    with closing(log_in(settings, settings.logins())) as api:
+    with log_in(settings, settings.logins()) as api:
         version = Version.parse(api.get("overview")["rabbitmq_version"])
         nodes = read_nodes(api)
         flags = api.get("feature-flags")

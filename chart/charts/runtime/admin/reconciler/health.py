@@ -6,7 +6,6 @@ Each broker is asked at its own address, because a Service would hide a split cl
 import socket
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
@@ -70,7 +69,7 @@ def read_brokers(settings: Settings, release: Release) -> list[Broker]:
 def _ask(settings: Settings, release: Release, number: int) -> Broker:
     pod, host = f"{release.broker}-{number}", release.hosts[number]
     try:
-        with closing(log_in(settings, settings.logins(), host)) as api:
+        with log_in(settings, settings.logins(), host) as api:
             overview = api.get("overview")
             nodes = read_nodes(api)
     except (UnreachableError, ApiError, LoginError) as error:
@@ -98,7 +97,7 @@ def _ask(settings: Settings, release: Release, number: int) -> Broker:
 def _ask_external(settings: Settings, release: Release) -> Broker:
     """Check an external broker. A policymaker can't list its nodes, but can check for alarms."""
     try:
-        with closing(connect(settings, release)) as api:
+        with connect(settings, release) as api:
             version = api.version()
             alarms = _read_alarms(api)
     except AdminError as error:

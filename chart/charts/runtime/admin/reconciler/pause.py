@@ -1,6 +1,6 @@
 """`pause` and `resume`. The state is in the broker, so it outlives the reconciler's pod."""
 
-from contextlib import closing, suppress
+from contextlib import suppress
 from time import gmtime, strftime
 
 from admin.common.errors import AdminError, InputError, UnreachableError
@@ -19,7 +19,7 @@ def pause(settings: Settings) -> bool:
     release = settings.release()
     _require_own_broker(release, replicas_instead=0)
     try:
-        with closing(connect(settings, release)) as api:
+        with connect(settings, release) as api:
             if PAUSED_SINCE not in read_notes(api):
                 write_note(api, PAUSED_SINCE, strftime("%Y-%m-%d %H:%M UTC", gmtime()))
     except AdminError as error:
@@ -43,7 +43,7 @@ def resume(settings: Settings) -> bool:
     release = settings.release()
     _require_own_broker(release, replicas_instead=1)
     try:
-        with closing(connect(settings, release)) as api:
+        with connect(settings, release) as api:
             delete_note(api, PAUSED_SINCE)
     except AdminError as error:
         show(f"error: the reconciler has not resumed: {error}")

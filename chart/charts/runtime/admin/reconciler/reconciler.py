@@ -1,7 +1,6 @@
 """One pass of the reconciler: read the desired and the actual state, plan, and apply the plan."""
 
 from collections.abc import Iterator, Mapping
-from contextlib import closing
 from http import HTTPStatus
 from time import monotonic
 
@@ -68,12 +67,12 @@ class Reconciler:
         """
         release = self.settings.release()
         if release.is_external:
-            with closing(connect(self.settings, release)) as api:
+            with connect(self.settings, release) as api:
                 desired = read_desired(self.settings, release, api.version())
                 return self._run_pass(api, desired, release, nodes=[])
 
         desired = read_desired(self.settings, release)
-        with closing(self._log_in()) as api:
+        with self._log_in() as api:
             nodes = read_nodes(api)
             running = sum(node.running for node in nodes)
             if running <= len(nodes) / 2:
@@ -126,7 +125,7 @@ class Reconciler:
         candidates = dict.fromkeys([login, self._last_login or login, *self.settings.logins()])
         api = log_in(self.settings, list(candidates))
         if api.login != login:
-            with closing(api):
+            with api:
                 user = {"password": login.password, "tags": ["administrator"]}
                 api.request("PUT", path("users", RECONCILER_USER), user)
             show(f"restored the user {RECONCILER_USER}, logged in as {api.login.username}")
@@ -321,7 +320,7 @@ class Pass:
         return None
 
     def _can_log_in(self, login: Login) -> bool:
-        with closing(Management(self._reconciler.settings, login)) as api:
+        with Management(self._reconciler.settings, login) as api:
             return api.accepts_login()
 
 
