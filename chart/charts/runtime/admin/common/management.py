@@ -101,10 +101,9 @@ class Management(AbstractContextManager["Management"]):
                 raise NoHostError(f"{self}: {error.strerror}") from None
             raise UnreachableError(f"{self}: {error or type(error).__name__}") from None
 
-        if response.status == HTTPStatus.NOT_FOUND:
-            raise NotFoundError(response.status, _parse_reason(response.status, payload))
         if response.status >= HTTPStatus.MULTIPLE_CHOICES:
-            raise ApiError(response.status, _parse_reason(response.status, payload))
+            failure = NotFoundError if response.status == HTTPStatus.NOT_FOUND else ApiError
+            raise failure(response.status, _parse_reason(response.status, payload))
         return payload
 
     def tags(self) -> list[str] | None:

@@ -1,6 +1,7 @@
 """One pass of the reconciler: read the desired and the actual state, plan, and apply the plan."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from http import HTTPStatus
 from time import monotonic
 
@@ -103,18 +104,13 @@ class Reconciler:
             return list(dict.fromkeys([*findings, _unreadable_topology(actual, release)]))
 
         if len(release.hosts) > 1:
-            scaling = self._scale(api, release, nodes)
+            scaling = self._growth.advance(api, nodes)
+            if len(nodes) < len(release.hosts):
+                scaling.append(_waiting_to_join(nodes, release))
             self._rebalance_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
             findings += scaling
 
         return [*dict.fromkeys(findings), *unmanaged_findings(api, plan, actual, release)]
-
-    def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
-        """Give new brokers their replicas, and return findings for what is still incomplete."""
-        findings = self._growth.advance(api, nodes)
-        if len(nodes) < len(release.hosts):
-            findings.append(_waiting_to_join(nodes, release))
-        return findings
 
     def _log_in(self) -> Management:
         """Log in as the reconciler's user. Restore it if it was deleted, or the cookie changed."""
@@ -151,23 +147,18 @@ class Reconciler:
             self._needs_rebalance = False
 
 
+@dataclass
 class Pass:
     """Tries each change once, and remembers why some were not applied."""
 
-    def __init__(
-        self,
-        reconciler: Reconciler,
-        api: Management,
-        desired: Desired,
-        release: Release,
-        nodes: list[Node],
-    ) -> None:
-        self._reconciler = reconciler
-        self._api = api
-        self._desired = desired
-        self._release = release
-        self._nodes = nodes
-        self._first_node = min((node.name for node in nodes), key=ordinal, default="")
+    reconciler: Reconciler
+    api: Management
+    desired: Desired
+    release: Release
+    nodes: list[Node]
+
+    def __post_init__(self) -> None:
+        self._first_node = min((node.name for node in self.nodes), key=ordinal, default="")
         self._conflicts: Mapping[Key, Finding] = {}
         self._tried: dict[tuple[str, Key], Body] = {}
         self._unapplied: dict[Key, Change] = {}
@@ -182,21 +173,21 @@ class Pass:
         not taken effect.
         """
         while True:
-            actual = read_actual(self._api, self._release)
-            actual = self._reconciler.passwords.mark_users(self._desired.objects, actual)
-            plan = make_plan(self._desired, actual)
+            actual = read_actual(self.api, self.release)
+            actual = self.reconciler.passwords.mark_users(self.desired.objects, actual)
+            plan = make_plan(self.desired, actual)
             if actual.paused_since:
                 return plan, actual
 
             self._conflicts = plan.conflicts
             if actual.topology_error:
-                self._topology_delay = _unreadable_topology(actual, self._release)
+                self._topology_delay = _unreadable_topology(actual, self.release)
 
             untried = [each for each in plan.changes if not self._has_tried(each)]
             if not untried:
                 return plan, actual
 
-            for change in _up_to_next_read(untried, self._desired.entries):
+            for change in _up_to_next_read(untried, self.desired.entries):
                 self._try_change(change, actual)
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
@@ -214,7 +205,7 @@ class Pass:
         self._unapplied.pop(change.key, None)
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
-            self._reconciler.deletions.record(change, actual, self._desired.objects)
+            self.reconciler.deletions.record(change, actual, self.desired.objects)
             return
 
         self._unapplied[change.key] = change
@@ -226,13 +217,13 @@ class Pass:
         try:
             # If we hang up, RabbitMQ abandons the request, and a new queue never gets a leader.
             with defer_sigterm():
-                changes.apply(self._api, change, self._first_node)
+                changes.apply(self.api, change, self._first_node)
         except ApiError as error:
             return self._explain_refusal(change, error)
 
         show(changes.describe(change))
-        self._reconciler.applied += 1
-        self._reconciler.passwords.record(change)
+        self.reconciler.applied += 1
+        self.reconciler.passwords.record(change)
         self.declared_queues |= _declares_queues(change)
         return None
 
@@ -242,8 +233,8 @@ class Pass:
         if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
             return Finding("error", WAITING, str(change.key), message)
 
-        if error.status == HTTPStatus.UNAUTHORIZED and self._release.is_external:
-            needs = f"{self._api.login.username} needs {changes.needed_permissions(change)}"
+        if error.status == HTTPStatus.UNAUTHORIZED and self.release.is_external:
+            needs = f"{self.api.login.username} needs {changes.needed_permissions(change)}"
             step = f"{needs}. Correct the name, or ask the broker's owner."
             return Finding("error", REFUSED, str(change.key), message, step)
 
@@ -257,14 +248,14 @@ class Pass:
 
     def _pending_rollout(self, error: ApiError) -> str:
         """Return why the brokers may accept a change later, such as a pending upgrade, or ""."""
-        target = Version.parse(self._release.version).series if self._release.version else (0, 0)
-        for node in self._nodes:
+        target = Version.parse(self.release.version).series if self.release.version else (0, 0)
+        for node in self.nodes:
             if not node.running:
                 if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
                     return f"{node.name} is not running"
                 continue
 
-            missing_plugins = sorted(set(self._release.plugins) - node.applications)
+            missing_plugins = sorted(set(self.release.plugins) - node.applications)
             if missing_plugins:
                 return f"{node.name} does not run {', '.join(missing_plugins)}"
             if node.version and node.version.series < target:
@@ -275,8 +266,8 @@ class Pass:
         for key, conflict in self._conflicts.items():
             if _is_blocked_by_conflict(change, key.vhost):
                 return conflict
-        if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
-            return _waiting_to_join(self._nodes, self._release)
+        if _declares_queues(change) and len(self.nodes) < len(self.release.hosts):
+            return _waiting_to_join(self.nodes, self.release)
         if self._topology_delay and lets_clients_in(change):
             return self._topology_delay
 
@@ -295,12 +286,12 @@ class Pass:
 
     def _wait_for_handover(self, change: Change, actual: Actual) -> Finding | None:
         """Delay the deletion of a renamed user, which would close its connections."""
-        new_roles = self._desired.unknown_roles - {IMPORT_ROLE, *actual.owned.values()}
+        new_roles = self.desired.unknown_roles - {IMPORT_ROLE, *actual.owned.values()}
         if new_roles:
             return _postponed(change, f"the new user {min(new_roles)} may be its successor")
 
         role = change.old["role"]
-        users = of_kind(self._desired.objects, "user")
+        users = of_kind(self.desired.objects, "user")
         successors = [
             Login(key.name, user["password"]) for key, user in users if user["role"] == role
         ]
@@ -311,16 +302,16 @@ class Pass:
                 change, f"the new administrator {successors[0].username} can't log in"
             )
 
-        since = self._reconciler.obsolete_since.setdefault(change.key, monotonic())
+        since = self.reconciler.obsolete_since.setdefault(change.key, monotonic())
         is_early = monotonic() - since < HANDOVER_SECONDS
-        if is_early and self._api.get(path("connections", "username", change.key.name)):
+        if is_early and self.api.get(path("connections", "username", change.key.name)):
             return _postponed(
                 change, f"its clients have {HANDOVER_SECONDS:g} seconds to switch over"
             )
         return None
 
     def _can_log_in(self, login: Login) -> bool:
-        with Management(self._reconciler.settings, login) as api:
+        with Management(self.reconciler.settings, login) as api:
             return api.accepts_login()
 
 

@@ -136,11 +136,8 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
             f"Then delete it, to have it declared again: {command}"
         )
 
-    if setting != "type":
-        return Finding("warning", DIFFERS, str(key), message, step)
-
-    # Such a queue works, but lacks what the values promise, such as replicas or a delivery limit.
-    return Finding("error", DIFFERS, str(key), message, step)
+    # A queue of another type works, but may lack the promised replicas or delivery limit.
+    return Finding("error" if setting == "type" else "warning", DIFFERS, str(key), message, step)
 
 
 def _edit_finding(edit: Edit, release: Release) -> Finding:

@@ -75,14 +75,11 @@ def _read_broker(api: Management) -> tuple[Body, str]:
 
 def _read_vhost(api: Management, vhost: str) -> Body:
     """Fetch a virtual host's objects list by list, because only administrators may export."""
-    queues = _list(api, "queues", vhost, f"?columns={QUEUE_COLUMNS}")
-    exchanges = _list(api, "exchanges", vhost, "?disable_stats=true")
-    bindings = _list(api, "bindings", vhost)
     return {
         "vhosts": [{"name": vhost}],
-        "queues": queues,
-        "exchanges": exchanges,
-        "bindings": [binding for binding in bindings if binding["source"]],
+        "queues": _list(api, "queues", vhost, f"?columns={QUEUE_COLUMNS}"),
+        "exchanges": _list(api, "exchanges", vhost, "?disable_stats=true"),
+        "bindings": [binding for binding in _list(api, "bindings", vhost) if binding["source"]],
         "policies": _list(api, "policies", vhost),
     }
 

@@ -2,7 +2,6 @@
 
 import hashlib
 import json
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from admin.common.definitions import BROKER_OWNER, IMPORT_ROLE, Body, Key, index, key_of
@@ -102,7 +101,11 @@ def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
         _set_unknown(desired, role, Finding("error", REFUSED, user["path"], problem, step))
         return
 
-    desired.findings += _whitespace_warnings(user, login)
+    for part in _padded_parts(login):
+        message = f"the {part} begins or ends with a newline or space, and clients must send it"
+        step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
+        desired.findings.append(Finding("warning", "whitespace", user["path"], message, step))
+
     body = {"role": role, "password": login.password, "tags": user["tags"]}
     desired.objects[key] = marks.mark("user", body, desired.owner)
     for vhost, patterns in user["permissions"].items():
@@ -149,13 +152,6 @@ def _check_username(user: Body, login: Login, existing: Body) -> str:
 
 def _padded_parts(login: Login) -> list[str]:
     return [part for part, text in login._asdict().items() if text != text.strip()]
-
-
-def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
-    for part in _padded_parts(login):
-        message = f"the {part} begins or ends with a newline or space, and clients must send it"
-        step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
-        yield Finding("warning", "whitespace", user["path"], message, step)
 
 
 def _add_import(desired: Desired, secret: str, text: bytes) -> None:
