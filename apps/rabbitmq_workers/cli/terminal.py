@@ -46,9 +46,9 @@ def queue_name(text: str) -> str:
     return text
 
 
-def add_queue(command: Any, name: str, text: str, nargs: str | None = None) -> None:
+def add_queue(command: Any, name: str, text: str, **options: str) -> None:
     """Add an argument that names a queue, with this help text, to a parser or a group."""
-    command.add_argument(name, metavar="QUEUE", type=queue_name, nargs=nargs, help=text)
+    command.add_argument(name, metavar="QUEUE", type=queue_name, help=text, **options)
 
 
 def header(text: str) -> tuple[str, str]:

@@ -81,6 +81,14 @@ def settings(policies: list[dict[str, Any]]) -> dict[str, Any]:
     }
 
 
+def test_each_existing_queue_gets_its_dead_letter_queue() -> None:
+    done = program.run("definitions", "--existing", "orders", "--existing", "mail")
+
+    found = json.loads(done.stdout)
+    for section in ("queues", "policies"):
+        assert {"orders.dead", "mail.dead"} <= {each["name"] for each in found[section]}
+
+
 def test_existing_queue_gets_only_protected_queues_for_its_failed_messages() -> None:
     done = program.run("definitions", "--existing", "eu.orders")
 

@@ -72,7 +72,7 @@ def declare_with_route(harness, **arguments):
 def protect(harness):
     """Import what a refusal's command would, without the seconds that rabbitmqctl takes."""
     version = tuple(map(int, harness.broker.version.split(".")[:2]))
-    load(harness, failure_definitions(harness.queue, "/", version))
+    load(harness, failure_definitions([harness.queue], "/", version))
 
 
 def load(harness, definitions):
