@@ -97,7 +97,7 @@ class _Cluster(NamedTuple):
         found = [*self._objects_of_kind(kind, request["namespace"])]
         if name := request["name"]:
             return next((body for body in found if body["metadata"]["name"] == name), None)
-        return {"apiVersion": api, "kind": f"{kind.name}List", "metadata": {}, "items": found}
+        return _as_list(kind, found)
 
     def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
         resources = [
@@ -151,6 +151,10 @@ class _Handler(BaseHTTPRequestHandler):
 
     def log_message(self, *_: object) -> None:
         """Don't log requests to stderr."""
+
+
+def _as_list(kind: Kind, items: Sequence[Object]) -> Object:
+    return {"apiVersion": kind.api, "kind": f"{kind.name}List", "metadata": {}, "items": items}
 
 
 def _kubeconfig(port: int) -> str:
