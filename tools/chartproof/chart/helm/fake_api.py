@@ -60,10 +60,7 @@ def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) ->
 
     Objects without a namespace are served in `namespace`.
     """
-    known = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
-    server = _Server(("127.0.0.1", 0), _Handler)
-    server.cluster = _Cluster(tuple(objects), frozenset(known), namespace)
-
+    server = _Server(objects, kinds, namespace)
     thread = threading.Thread(target=server.serve_forever, args=(_POLL_SECONDS,), daemon=True)
     thread.start()
     try:
@@ -74,10 +71,14 @@ def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) ->
         thread.join()
 
 
-class _Cluster(NamedTuple):
-    objects: tuple[Object, ...]
-    kinds: frozenset[Kind]
-    namespace: str
+class _Server(ThreadingHTTPServer):
+    """A server whose threads are daemons, so it doesn't wait for idle connections to close."""
+
+    def __init__(self, objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) -> None:
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.objects = objects
+        self.kinds = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
+        self.namespace = namespace
 
     def respond(self, path: str) -> Mapping[str, Any] | None:
         """Return the response to a GET, or None if the path isn't found."""
@@ -120,12 +121,6 @@ class _Cluster(NamedTuple):
                 yield body
 
 
-class _Server(ThreadingHTTPServer):
-    """A server whose threads are daemons, so it doesn't wait for idle connections to close."""
-
-    cluster: _Cluster
-
-
 class _Handler(BaseHTTPRequestHandler):
     """Answers Helm's `lookup` requests."""
 
@@ -137,13 +132,10 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Respond with an object, a list or a NotFound status."""
-        body = self.server.cluster.respond(self.path)
-        status = HTTPStatus.OK
-        if body is None:
-            status, body = HTTPStatus.NOT_FOUND, _NOT_FOUND
-        text = json.dumps(body).encode()
+        body = self.server.respond(self.path)
+        text = json.dumps(body or _NOT_FOUND).encode()
 
-        self.send_response(status)
+        self.send_response(HTTPStatus.OK if body else HTTPStatus.NOT_FOUND)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
