@@ -17,9 +17,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache, lru_cache, partial
 from pathlib import Path
-from types import ModuleType
 from typing import Any
 
+lazy import helm_python as helm
 lazy from helm_python import Chart, Config, RegistryClient, _native
 
 from chartproof import yamlio
@@ -66,11 +66,7 @@ def pack(path: Path) -> bytes:
 
     Raises SdkError if Helm can't load the chart, or if packing would change what it renders.
     """
-    with (
-        _quiet_sdk() as helm,
-        helm.Chart.load(path) as chart,
-        tempfile.TemporaryDirectory() as folder,
-    ):
+    with _quiet_sdk(), Chart.load(path) as chart, tempfile.TemporaryDirectory() as folder:
         archive = Path(chart.save(folder)).read_bytes()
 
     try:
@@ -85,7 +81,7 @@ def _read_chart_yaml(content: bytes) -> dict[str, Any]:
 
 def package(chart: Path, destination: Path, version: str | None, app_version: str | None) -> Path:
     """Pack a chart folder as `helm package` does, and return the archive."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         destination.mkdir(parents=True, exist_ok=True)
         return Path(
             helm.package(chart, destination=destination, version=version, app_version=app_version)
@@ -94,25 +90,21 @@ def package(chart: Path, destination: Path, version: str | None, app_version: st
 
 def sign(archive: Path, key: str, keyring: Path, passphrase_file: Path | None) -> Path:
     """Sign an archive with a key from a secret keyring, and return its provenance file."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         return Path(helm.sign(archive, key=key, keyring=keyring, passphrase_file=passphrase_file))
 
 
 def index(folder: Path, url: str | None) -> dict[str, Any]:
     """Write a folder's index.yaml as `helm repo index` does, and return its content."""
-    with _quiet_sdk() as helm:
-        content: dict[str, Any] = helm.repo_index_generate(folder, base_url=url)
-        return content
+    with _quiet_sdk():
+        return helm.repo_index_generate(folder, base_url=url)
 
 
 @contextmanager
 def _registry(plain_http: bool, logins: Path | None = None) -> Iterator[RegistryClient]:
     """Yield a client with the credentials in `logins`, or else those of `helm registry login`."""
     file = logins or registry_config()
-    with (
-        _quiet_sdk() as helm,
-        helm.RegistryClient(plain_http=plain_http, credentials_file=file) as client,
-    ):
+    with _quiet_sdk(), RegistryClient(plain_http=plain_http, credentials_file=file) as client:
         yield client
 
 
@@ -121,7 +113,7 @@ def resolve(reference: str, *, plain_http: bool) -> str | None:
     with _registry(plain_http) as client:
         try:
             return str(client.resolve(reference)["digest"])
-        except _load_sdk().HelmRegistryError as error:
+        except helm.HelmRegistryError as error:
             # The SDK raises this class for every failure, and its message for a missing login also
             # ends in "not found". So compare the whole message.
             if str(error) == f"{reference.removeprefix('oci://')}: not found":
@@ -146,7 +138,7 @@ def render(
 ) -> Rendered:
     """Render every template of a chart archive, NOTES.txt among them."""
     archive = whole_numbers.add_conversion(archive, values)
-    with _quiet_sdk() as helm, _chart_handle(helm, archive) as chart:
+    with _quiet_sdk(), _chart_handle(archive) as chart:
         text = _render_with_capabilities(archive, chart, values, options)
         _check_utf8(text)
         return Rendered(_parse_output(text), _enabled_crds(chart, {} if crds is None else crds))
@@ -165,24 +157,24 @@ def render_templates(
 ) -> dict[str, str]:
     """Render every template of a chart archive, skipping the CRDs."""
     archive = whole_numbers.add_conversion(archive, values)
-    with _quiet_sdk() as helm, _chart_handle(helm, archive) as chart:
+    with _quiet_sdk(), _chart_handle(archive) as chart:
         return _parse_output(_render_with_capabilities(archive, chart, values, options))
 
 
 @contextmanager
-def _chart_handle(helm: ModuleType, archive: bytes) -> Iterator[Chart]:
+def _chart_handle(archive: bytes) -> Iterator[Chart]:
     """Yield a chart handle that no earlier render has modified."""
     if handle := _reusable_handle(archive):
         yield handle
     else:
-        with helm.Chart.load_archive(archive) as chart:
+        with Chart.load_archive(archive) as chart:
             yield chart
 
 
 @lru_cache(maxsize=8)
 def _reusable_handle(archive: bytes) -> Chart | None:
     """Load a reusable chart handle. Return None if the chart has subcharts."""
-    chart = _load_sdk().Chart.load_archive(archive)
+    chart = Chart.load_archive(archive)
     has_subcharts = chart.dependencies or chart.metadata.get("dependencies")
     return None if has_subcharts else chart
 
@@ -241,22 +233,21 @@ def _fake_cluster(archive: bytes, values: str, options: RenderOptions) -> Iterat
     kinds = looked_up_kinds([gzip.decompress(archive).decode(errors="replace"), values])
     with (
         serving(objects, kinds, options.namespace) as kubeconfig,
-        _load_sdk().Config(kubeconfig_content=kubeconfig) as config,
+        Config(kubeconfig_content=kubeconfig) as config,
     ):
         yield config
 
 
 def metadata(archive: bytes) -> dict[str, Any]:
     """Read Chart.yaml out of an archive."""
-    with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
-        fields: dict[str, Any] = chart.metadata
-        return fields
+    with _quiet_sdk(), Chart.load_archive(archive) as chart:
+        return chart.metadata
 
 
 def dependencies(archive: bytes) -> dict[str, list[str]]:
     """Return the versions of the subcharts in an archive, by name."""
     versions: dict[str, list[str]] = {}
-    with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
+    with _quiet_sdk(), Chart.load_archive(archive) as chart:
         for dependency in chart.dependencies:
             versions.setdefault(dependency["name"], []).append(dependency["version"])
     return versions
@@ -264,16 +255,15 @@ def dependencies(archive: bytes) -> dict[str, list[str]]:
 
 def merge_values(archive: bytes, values: Mapping[str, Any]) -> dict[str, Any]:
     """Merge `values` into the defaults of the chart and its subcharts."""
-    with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
-        merged: dict[str, Any] = chart.merge_values(dict(values))
-        return merged
+    with _quiet_sdk(), Chart.load_archive(archive) as chart:
+        return chart.merge_values(dict(values))
 
 
 def lint(
     path: Path, values: Mapping[str, Any], options: RenderOptions, *, with_schema: bool = True
 ) -> list[dict[str, Any]]:
     """Run `helm lint`. Each message has `severity` (1 info to 3 error), `path` and `error`."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         report = helm.lint(
             path,
             dict(values),
@@ -281,13 +271,12 @@ def lint(
             kube_version=options.kube_version,
             skip_schema_validation=not with_schema,
         )
-        messages: list[dict[str, Any]] = report["messages"]
-        return messages
+        return [*report["messages"]]
 
 
 def helm_version() -> str:
     """Return the version of Helm that the SDK embeds."""
-    with _sdk() as helm:
+    with _sdk():
         return str(helm.helm_sdk_version()).removeprefix("v")
 
 
@@ -300,7 +289,7 @@ def parse_values(text: str) -> dict[str, Any]:
     files = {"chart/Chart.yaml": _ANY_CHART, "chart/values.yaml": text.encode()}
     archive = pack_files(files.items())
     try:
-        with _quiet_sdk() as helm, helm.Chart.load_archive(archive) as chart:
+        with _quiet_sdk(), Chart.load_archive(archive) as chart:
             return dict(chart.values or {})
     except SdkError as error:
         raise ValuesRefusedError(str(error).removeprefix("cannot load values.yaml: ")) from error
@@ -308,21 +297,19 @@ def parse_values(text: str) -> dict[str, Any]:
 
 def parse_set(expression: str) -> dict[str, Any]:
     """Read one `--set` expression."""
-    with _sdk() as helm:
-        values: dict[str, Any] = whole_numbers.mark_integers(helm.parse_set_string(expression))
-        return values
+    with _sdk():
+        return whole_numbers.mark_integers(helm.parse_set_string(expression))
 
 
 def parse_set_string(expression: str) -> dict[str, Any]:
     """Read one `--set-string` expression."""
-    with _sdk() as helm:
-        values: dict[str, Any] = helm.parse_set_string_values(expression)
-        return values
+    with _sdk():
+        return helm.parse_set_string_values(expression)
 
 
 def check_release_name(name: str) -> None:
     """Raise InputError unless `name` is a valid release name."""
-    with _sdk() as helm:
+    with _sdk():
         try:
             helm.validate_release_name(name)
         except helm.HelmError as error:
@@ -330,16 +317,16 @@ def check_release_name(name: str) -> None:
 
 
 @contextmanager
-def _sdk() -> Iterator[ModuleType]:
-    """Yield the SDK, and convert its exceptions to SdkError."""
-    helm_python = _load_sdk()
+def _sdk() -> Iterator[None]:
+    """Load the SDK, and convert its exceptions to SdkError. Every call of the SDK needs this."""
+    _load_sdk()
     try:
-        yield helm_python
-    except helm_python.HelmValuesError as error:
+        yield
+    except helm.HelmValuesError as error:
         raise ValuesRefusedError(str(error)) from error
-    except helm_python.HelmRenderError as error:
+    except helm.HelmRenderError as error:
         raise TemplateFailedError(str(error)) from error
-    except helm_python.HelmError as error:
+    except helm.HelmError as error:
         raise SdkError(str(error)) from error
     except RecursionError as error:
         raise SdkError(yamlio.TOO_DEEP) from error
@@ -351,10 +338,10 @@ def _sdk() -> Iterator[ModuleType]:
 
 
 @cache
-def _load_sdk() -> ModuleType:
+def _load_sdk() -> None:
     """Import the SDK on first use, because that takes 0.1 s and 60 MB."""
     try:
-        import helm_python
+        import helm_python  # noqa: F401 - to see whether it loads
     except Exception as error:
         # The native library fails to load on Alpine, for example. Compare the error's class by
         # name, because it is defined in the package that just failed to import.
@@ -364,8 +351,6 @@ def _load_sdk() -> ModuleType:
             f"cannot load Helm's library: {SUPPORTED_SYSTEMS}; "
             "instead of Alpine, use an image such as python:3.15-slim"
         ) from error
-
-    return helm_python
 
 
 class _QuietStderr:
@@ -400,10 +385,10 @@ _QUIET = _QuietStderr()
 
 
 @contextmanager
-def _quiet_sdk() -> Iterator[ModuleType]:
-    """Yield the SDK with Helm's log lines kept off stderr."""
-    with _sdk() as helm, _QUIET:
-        yield helm
+def _quiet_sdk() -> Iterator[None]:
+    """Like `_sdk`, but also keep Helm's log lines off stderr."""
+    with _sdk(), _QUIET:
+        yield
 
 
 def pull(
@@ -433,7 +418,7 @@ def pull(
             if username is not None:
                 host = chart.removeprefix("oci://").partition("/")[0]
                 client.login(host, username, password or "", plain_http=plain_http)
-            _load_sdk().pull(
+            helm.pull(
                 chart,
                 client=client,
                 destination=destination,
@@ -445,17 +430,17 @@ def pull(
 
 def expand(archive: Path, destination: Path) -> None:
     """Unpack an archive into `destination`/<chart name>."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         helm.expand(destination, archive)
 
 
 def update_dependencies(chart: Path) -> None:
     """Download the dependencies into charts/, as `helm dependency update` does."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         helm.dependency_update(chart)
 
 
 def check_repository(url: str) -> None:
     """Raise SdkError, with the server's answer, unless a repository's index can be downloaded."""
-    with _quiet_sdk() as helm:
+    with _quiet_sdk():
         helm.repo_index(url)

@@ -25,9 +25,9 @@ class Int64(int):
     """An integer from `--set`."""
 
 
-def mark_integers(parsed: Any) -> Any:
+def mark_integers(parsed: dict[str, Any]) -> dict[str, Any]:
     """Convert every integer in a parsed `--set` expression to Int64."""
-    return map_scalars(parsed, lambda _, value: Int64(value) if type(value) is int else value)
+    return dict(map_scalars(parsed, lambda _, value: Int64(value) if type(value) is int else value))
 
 
 def contains_int64(values: Any) -> bool:
