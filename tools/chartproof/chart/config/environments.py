@@ -78,9 +78,7 @@ class Environments:
             return []
 
         nodes = self.section["files"].each()
-        return [
-            node for node in nodes if not any(self.folder.glob(_pattern(node, self._workspace)))
-        ]
+        return [node for node in nodes if not any(self.folder.glob(self._pattern(node)))]
 
     def misnamed(self, used: Collection[Path]) -> Iterator[tuple[Path, str]]:
         """Yield each file whose name almost makes it a case, with the pattern that it misses.
@@ -95,7 +93,7 @@ class Environments:
                 is_hidden = any(part != ".." and part[0] == "." for part in name.split("/"))
                 if file.resolve() in known or is_hidden or self.is_excluded(name):
                     continue
-                if _is_readable(self._workspace, file) and not find_encrypted([file]):
+                if self._is_readable(file) and not find_encrypted([file]):
                     yield file, pattern
 
     def matches_any(self, files: Collection[Path]) -> bool:
@@ -124,7 +122,7 @@ class Environments:
         for pattern in self._patterns():
             for file in sorted(self.folder.glob(pattern)):
                 name = self._case_name(file.relative_to(self.folder).as_posix(), pattern)
-                if name and _is_readable(self._workspace, file):
+                if name and self._is_readable(file):
                     names[file] = name
         return names
 
@@ -134,25 +132,31 @@ class Environments:
     def _patterns(self) -> Iterable[str]:
         if "files" not in self.section:
             return _DEFAULT_PATTERNS
-        return (_pattern(node, self._workspace) for node in self.section["files"].each())
+        return map(self._pattern, self.section["files"].each())
+
+    def _pattern(self, node: Node) -> str:
+        pattern = _expand(node.string(), self._workspace.folder)
+        if not _PATTERN.fullmatch(pattern):
+            raise node.error(
+                f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"
+            )
+
+        start = (self._workspace.folder / _fixed_folder(pattern)).resolve()
+        if not start.is_relative_to(self._workspace.root):
+            raise node.error(f"leads to {start}; expected files in {self._workspace.root}")
+        return pattern
+
+    def _is_readable(self, file: Path) -> bool:
+        """Return whether this is a file, and git ignores neither it nor the target of a link."""
+        link = file.parent.resolve() / file.name
+        if any(map(self._workspace.is_ignored, (link, Path(os.path.realpath(file))))):
+            return False
+        return self._workspace.resolve(file).is_file()
 
 
 def _expand(pattern: str, folder: Path) -> str:
     """Return a pattern of `files` or `exclude` without `./`, and with `{chart}` filled in."""
     return pattern.removeprefix("./").replace(_CHART, folder.resolve().name)
-
-
-def _pattern(node: Node, workspace: Workspace) -> str:
-    pattern = _expand(node.string(), workspace.folder)
-    if not _PATTERN.fullmatch(pattern):
-        raise node.error(
-            f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"
-        )
-
-    start = (workspace.folder / _fixed_folder(pattern)).resolve()
-    if not start.is_relative_to(workspace.root):
-        raise node.error(f"leads to {start}; expected files in {workspace.root}")
-    return pattern
 
 
 def _fixed_folder(pattern: str) -> Path:
@@ -167,11 +171,3 @@ def _name(file: str, pattern: str) -> str | None:
     """
     match = re.fullmatch(re.escape(pattern).replace(r"\*", "([^./][^/]*)"), file)
     return "-".join(match.groups()) if match else None
-
-
-def _is_readable(workspace: Workspace, file: Path) -> bool:
-    """Return whether this is a file, and git ignores neither it nor the target of a link."""
-    link = file.parent.resolve() / file.name
-    if workspace.is_ignored(link) or workspace.is_ignored(Path(os.path.realpath(file))):
-        return False
-    return workspace.resolve(file).is_file()
