@@ -57,16 +57,13 @@ class Node:
         """Return the entries of a mapping with any keys."""
         if not isinstance(self.value, dict):
             raise self.error(f"expected a mapping, found {self.value!r:.60}")
-        return {
-            str(key): self._child((*self.path, str(key)), child)
-            for key, child in self.value.items()
-        }
+        return {str(key): self._child(str(key), child) for key, child in self.value.items()}
 
     def items(self) -> list[Node]:
         """Return the items of a list."""
         if not isinstance(self.value, list):
             raise self.error(f"expected a list, found {self.value!r:.60}")
-        return [self._child((*self.path, index), child) for index, child in enumerate(self.value)]
+        return [self._child(index, child) for index, child in enumerate(self.value)]
 
     def each(self) -> list[Node]:
         """Return a list's items, treating any other value as a list of one."""
@@ -94,5 +91,5 @@ class Node:
         """Return a list of strings, treating a single string as a list of one."""
         return tuple(item.string() for item in self.each())
 
-    def _child(self, path: FieldPath, value: Any) -> Node:
-        return Node(self.file, self.text, value, path)
+    def _child(self, step: str | int, value: Any) -> Node:
+        return Node(self.file, self.text, value, (*self.path, step))
