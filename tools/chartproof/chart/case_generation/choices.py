@@ -40,7 +40,7 @@ class Choices:
         self._chart = chart
         self.usage = Usage.of(chart)
         plain_values = json.loads(json.dumps(values))  # The schema validator refuses `Int64`.
-        self.values = merge(merge(chart.values, chart.own_values), plain_values)
+        self.values = merge(chart.values, chart.own_values, plain_values)
         """The defaults, merged with the case's values."""
 
     @cached_property

@@ -151,11 +151,9 @@ def _is_skipped(fields: Fields) -> bool:
 
 
 def _build_case(workspace: Workspace, file: Path, suite: Fields, test: Fields) -> Case:
-    values: dict[str, Any] = {}
-    for node in (*_items(suite, "values"), *_items(test, "values")):
-        values = merge(values, _file_values(workspace, node))
-    for level in (suite, test):
-        values = merge(values, _set_values(level.get("set")))
+    files = (*_items(suite, "values"), *_items(test, "values"))
+    from_files = [_file_values(workspace, node) for node in files]
+    values = merge({}, *from_files, _set_values(suite.get("set")), _set_values(test.get("set")))
 
     title = _slug(str(test["it"].value) if "it" in test else "")
     return Case(
