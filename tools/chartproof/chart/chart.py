@@ -19,7 +19,7 @@ from chartproof.chart.source.downloads import check_downloads, find_archive
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values_schema import ExternalRef, strip_external_refs
 from chartproof.errors import InputError
-from chartproof.paths import fields
+from chartproof.paths import fields, list_at
 from chartproof.workspace import is_chart
 lazy from chartproof.chart.templates.includes import Includes
 
@@ -214,30 +214,26 @@ class Chart:
     def _aliases(self, folder: str) -> dict[str, str]:
         """Map aliases to subchart names for the chart in `folder`."""
         metadata = yamlio.load(self.files.get(f"{folder}/Chart.yaml", ""))
-        declared = (metadata or {}).get("dependencies") or []
-        return {
-            dependency["alias"]: dependency["name"]
-            for dependency in declared
-            if dependency.get("alias")
-        }
+        dependencies = list_at(metadata, "dependencies")
+        return {entry["alias"]: entry["name"] for entry in dependencies if entry.get("alias")}
 
     @property
     def subcharts(self) -> dict[str, str]:
         """The names of the subcharts in Chart.yaml, by their keys in the values."""
-        dependencies = self.metadata.get("dependencies") or []
+        dependencies = list_at(self.metadata, "dependencies")
         return {entry.get("alias") or entry["name"]: entry["name"] for entry in dependencies}
 
     @cached_property
     def missing_dependencies(self) -> list[str]:
         """The subcharts that are listed in Chart.yaml but missing from charts/."""
-        declared = [dependency["name"] for dependency in self.metadata.get("dependencies") or []]
+        declared = [dependency["name"] for dependency in list_at(self.metadata, "dependencies")]
         present = helm_sdk.dependencies(self.archive) if declared else {}
         return [name for name in declared if name not in present]
 
     @cached_property
     def outdated_dependencies(self) -> list[str]:
         """The subcharts that charts/ has only in a version that Chart.yaml doesn't allow."""
-        dependencies = self.metadata.get("dependencies") or []
+        dependencies = list_at(self.metadata, "dependencies")
         present = helm_sdk.dependencies(self.archive) if dependencies else {}
         return [
             entry["name"]

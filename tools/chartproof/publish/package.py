@@ -21,6 +21,7 @@ from chartproof.encryption import find_decrypted
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone
+from chartproof.paths import list_at
 from chartproof.publish.environments import check_unread, files_without
 from chartproof.shell import trusted_path
 
@@ -118,10 +119,8 @@ def _sign(archive: Path, key: SigningKey) -> bytes:
 
 def _check_dependencies(chart: Chart) -> None:
     """Raise InputError if a subchart is missing, or has another version than Chart.yaml says."""
-    versions = {
-        entry["name"]: entry.get("version", "")
-        for entry in chart.metadata.get("dependencies") or []
-    }
+    dependencies = list_at(chart.metadata, "dependencies")
+    versions = {entry["name"]: entry.get("version", "") for entry in dependencies}
     names = [*chart.missing_dependencies, *chart.outdated_dependencies]
     missing = [f"{name} {versions[name]}".strip() for name in names]
     if missing:
