@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import cache
+from itertools import batched
 from pathlib import Path
 
 from chartproof.errors import ChartproofError
@@ -51,9 +52,7 @@ def _decrypted_by_git(files: Iterable[Path]) -> set[Path]:
             env = {"GIT_DIR": str(clone / ".git")}
             names = b"".join(paths)
             output = Git(clone).read("check-attr", "-z", "--stdin", "filter", env=env, stdin=names)
-            listed = output.split(b"\0")
-            filters = zip(listed[::3], listed[2::3], strict=False)
-            found |= {
-                Path(os.fsdecode(name)) for name, used in filters if _ENCRYPTING_FILTER.search(used)
-            }
+            for name, _attribute, used in batched(output.split(b"\0")[:-1], 3, strict=True):
+                if _ENCRYPTING_FILTER.search(used):
+                    found.add(Path(os.fsdecode(name)))
     return found

@@ -5,6 +5,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import batched
 from pathlib import Path
 lazy import subprocess
 
@@ -92,11 +93,8 @@ class Git:
         """The names of the filter settings in the repository's own configuration."""
         options = ("--includes", "--show-scope", "--name-only", "-z", "--get-regexp", _FILTERS)
         listed = self._run(("config", *options), {}).stdout.decode("utf-8", "surrogateescape")
-
-        scopes, names = listed.split("\0")[::2], listed.split("\0")[1::2]
-        return [
-            name for scope, name in zip(scopes, names, strict=False) if scope in _REPOSITORY_SCOPES
-        ]
+        settings = batched(listed.split("\0")[:-1], 2, strict=True)
+        return [name for scope, name in settings if scope in _REPOSITORY_SCOPES]
 
     def _run(
         self, args: Sequence[str], env: Mapping[str, str], stdin: bytes = b""
