@@ -30,10 +30,9 @@ def covers(mask: Mask, manifest: Manifest) -> bool:
 
 def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
     """Return an object's body with masked fields replaced, without modifying the original."""
-    body: Any = manifest.body
+    body: Mapping[str, Any] = manifest.body
     for _, pointer in _pointers_for(manifest, masks):
         body = _mask_at(body, parse_pointer(pointer))
-    assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
     return body
 
 
@@ -71,14 +70,13 @@ def _mask_at(body: Any, tokens: tuple[str, ...]) -> Any:
     if not tokens:
         return MASKED
 
-    token, *rest = tokens
-    steps = list(_matching_steps(body, token))
+    steps = list(_matching_steps(body, tokens[0]))
     if not steps:
         return body
 
     changed = body.copy()
     for step in steps:
-        changed[step] = _mask_at(body[step], tuple(rest))
+        changed[step] = _mask_at(body[step], tokens[1:])
     return changed
 
 
