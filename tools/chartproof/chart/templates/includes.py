@@ -22,19 +22,17 @@ class Includes:
     def __init__(self, templates: Mapping[str, str]) -> None:
         self._templates = templates
         self._definitions: dict[str, list[tuple[str, str]]] = {}
-        self._partials: dict[str, set[str]] = {}
+        self.partials = cache(self._find_partials)
         self._names_in = cache(self._find_names)
         for file, text in templates.items():
             _, *parts = DEFINE.split(text)
             for name, body in zip(parts[::2], parts[1::2], strict=True):
                 self._definitions.setdefault(name, []).append((file, body))
 
-    def partials(self, template: str) -> set[str]:
+    def _find_partials(self, template: str) -> set[str]:
         """Return the files such as `_helpers.tpl` that a template may include, at any depth."""
-        if template not in self._partials:
-            files = {file for file, _ in self.definitions(self._templates.get(template, ""))}
-            self._partials[template] = {file for file in files if is_partial(file)}
-        return self._partials[template]
+        definitions = self.definitions(self._templates.get(template, ""))
+        return {file for file, _ in definitions if is_partial(file)}
 
     def definitions(self, source: str) -> list[tuple[str, str]]:
         """Return the file and body of each definition that `source` may include, at any depth."""
