@@ -93,8 +93,7 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
     # see which placeholders end up in the archive.
     replaceable = [name for name in listing.ignored if _is_unparsed(_name_in_subchart(name, files))]
 
-    left_out = [*listing.refused, *replaceable]
-    left_out = [name for name in left_out if name not in files]
+    left_out = [name for name in (*listing.refused, *replaceable) if name not in files]
     placeholders = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
     try:
         archive, loaded = _pack(folder, files, placeholders)
