@@ -69,7 +69,7 @@ def test_cpu_request_of_our_consumer_is_traced_to_the_workers_resources() -> Non
 
     file, line = render(chart, {}).get("Deployment", "consumer").origin(path)
 
-    assert file.name == "_worker-pod.tpl"
+    assert file.name == "_pod.tpl"
     assert line
     assert file.read_text().splitlines()[line - 1] == "resources:"
 
