@@ -26,51 +26,55 @@ Mention = tuple[Manifest, FieldPath, str]
 
 def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
     """Return the path of the value behind each name that comes from the values."""
-    paths = {mention: _value_containing(release.values, mention[2]) for mention in mentions}
-    paths |= _trace(release, [mention for mention, path in paths.items() if not path])
-    return {mention: format_path(path) for mention, path in paths.items() if path}
+    given = dict(_strings(release.values))
+    origins = {mention: _containing(given, mention[2]) for mention in mentions}
+    if unexplained := [mention for mention, paths in origins.items() if not paths]:
+        origins |= _trace(release, unexplained)
+    return {mention: format_path(paths[0]) for mention, paths in origins.items() if paths}
 
 
-def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath | None]:
+def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, list[FieldPath]]:
     """Add a marker to each value that may supply a name, and see which shows in the field."""
+    sources = _possible_sources(release, [name for _, _, name in mentions])
+    # If the chart refuses the marked values, fall back to the values that contain the name.
+    origins = {mention: _containing(sources[mention[2]], mention[2]) for mention in mentions}
+
     marked: dict[FieldPath, str] = {}
-    for _, _, name in mentions:
-        for path, text in _strings(_possible_sources(release, name)):
-            if _has_word(text, name):
+    for manifest, field, name in mentions:
+        for path, text in sources[name].items():
+            if path in origins[manifest, field, name]:
                 marked[path] = marked.get(path, text).replace(name, name + _marker(path))
             elif name and "{{" in text and "\n" not in text.strip():
                 marked.setdefault(path, text + _marker(path))
     if not marked:
         return {}
 
-    # If the chart refuses the marked values, fall back to the first value that contains the name.
-    paths = {
-        (manifest, field, name): _value_containing(_possible_sources(release, name), name)
-        for manifest, field, name in mentions
-    }
     with suppress(ChartproofError, LookupError):
         values = map_scalars(merge(release.all_values, release.values), marked.get)
         changed = render(release.chart.without_schema, values, release.options)
         for manifest, field, name in mentions:
             text = text_at(changed.get(manifest.kind, manifest.name), field)
-            sources = dict(_strings(_possible_sources(release, name)))
-            shown = (path for path in marked if path in sources and _marker(path) in text)
-            paths[manifest, field, name] = next(shown, None)
-    return paths
+            shown = [path for path in marked if path in sources[name] and _marker(path) in text]
+            origins[manifest, field, name] = shown
+    return origins
 
 
-def _possible_sources(release: Release, name: str) -> Mapping[str, Any]:
-    """Return the values that may supply `name`.
+def _possible_sources(release: Release, names: list[str]) -> dict[str, dict[FieldPath, str]]:
+    """Return the values that may supply each name.
 
     A name that contains the release name belongs to the chart, even if a default builds it. So only
     the case's own values are searched for such a name, unless a default spells the name out.
     """
-    is_built = release.options.release in name and not _value_containing(release.all_values, name)
-    return release.values if is_built else release.all_values
+    given, merged = dict(_strings(release.values)), dict(_strings(release.all_values))
+    built = {it for it in names if release.options.release in it and not _containing(merged, it)}
+    return {name: given if name in built else merged for name in names}
 
 
-def _value_containing(values: Mapping[str, Any], name: str) -> FieldPath | None:
-    return next((path for path, text in _strings(values) if _has_word(text, name)), None)
+def _containing(strings: Mapping[FieldPath, str], name: str) -> list[FieldPath]:
+    """Return the paths of the strings that have `name` as a whole word."""
+    word = rf"(?<![\w-]){re.escape(name)}(?![\w-])"
+    candidates = [path for path, text in strings.items() if name and name in text]
+    return [path for path in candidates if re.search(word, strings[path])]
 
 
 def _strings(values: Mapping[str, Any]) -> Iterator[tuple[FieldPath, str]]:
@@ -81,10 +85,6 @@ def _strings(values: Mapping[str, Any]) -> Iterator[tuple[FieldPath, str]]:
     for path, text in leaves(values):
         if isinstance(text, str) and path != ("nameOverride",) and path[-1] != "fullnameOverride":
             yield path, text
-
-
-def _has_word(text: str, name: str) -> bool:
-    return bool(name and name in text and re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text))
 
 
 def _marker(path: FieldPath) -> str:
