@@ -64,6 +64,5 @@ def _violations(
             yield manifest.field_name(violation.path), f"the value {violation.problem}"
         elif violation.kind is ProblemKind.UNKNOWN_FIELD:
             yield manifest.field_name(violation.path), f"{violation.problem}, with Helm 4"
-    for checks in _TABLES:
-        for violation in validate(manifest, schemas.version, checks):
-            yield manifest.field_name(violation.path), violation.problem
+    for violation in validate(manifest, schemas.version, *_TABLES):
+        yield manifest.field_name(violation.path), violation.problem
