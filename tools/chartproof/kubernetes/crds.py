@@ -19,11 +19,10 @@ Definition = dict[str, Any]
 
 @cached_per_release
 def custom_resources(release: Release) -> Iterator[Manifest]:
-    """Yield the objects whose API group isn't built in. Custom groups always contain a dot."""
-    built_in = schemas_of(release).groups
+    """Yield the objects whose API group isn't built in."""
+    schemas = schemas_of(release)
     for manifest in release.manifests:
-        group = group_of(manifest.api_version)
-        if manifest.kind and "." in group and group not in built_in:
+        if manifest.kind and not schemas.is_built_in(manifest.api_version):
             yield manifest
 
 

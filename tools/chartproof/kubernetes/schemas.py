@@ -80,9 +80,13 @@ class Schemas:
         }
 
     @cached_property
-    def groups(self) -> set[str]:
-        """The built-in API groups."""
+    def _groups(self) -> set[str]:
         return {group_of(api_version) for api_version, _ in self.kinds}
+
+    def is_built_in(self, api_version: str) -> bool:
+        """Return whether an API is or was built in. Custom groups always contain a dot."""
+        group = group_of(api_version)
+        return group in self._groups or "." not in group
 
     def api_versions_of(self, kind: str) -> list[str]:
         """List the API versions that serve a kind."""

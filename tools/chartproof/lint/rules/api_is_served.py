@@ -75,7 +75,7 @@ def _check_apis(release: Release) -> Iterator[Finding]:
             missing = "apiVersion" if manifest.kind else "kind"
             yield Finding.at(manifest, ("metadata",), f"the object has no {missing}")
             continue
-        if not _is_built_in(manifest.api_version, current):
+        if not current.is_built_in(manifest.api_version):
             continue
         if _is_older_beta(manifest.api_version, release):
             continue
@@ -90,12 +90,6 @@ def _check_apis(release: Release) -> Iterator[Finding]:
                 f"{_alternative(manifest.kind, removal)}",
                 severity=Severity.WARNING,
             )
-
-
-def _is_built_in(api_version: str, schemas: Schemas) -> bool:
-    """Return whether an API is or was built in. Custom groups always contain a dot."""
-    group = group_of(api_version)
-    return group in schemas.groups or "." not in group
 
 
 def _is_older_beta(api_version: str, release: Release) -> bool:
