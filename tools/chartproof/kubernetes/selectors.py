@@ -16,16 +16,14 @@ POLICIES = {"PodDisruptionBudget": "selector", "NetworkPolicy": "podSelector"}
 
 def matches(selector: Labels, labels: Labels) -> bool:
     """Return whether labels satisfy a selector's matchLabels and matchExpressions."""
-    if unmatched(fields(selector, "matchLabels"), labels):
-        return False
-    expressions = each(selector, "matchExpressions")
-    return all(_satisfies(expression, labels) for _, expression in expressions)
+    missed = unmatched(fields(selector, "matchLabels"), labels)
+    return not (missed or any(unsatisfied_expressions(selector, labels)))
 
 
 def selects(selector: Labels, pod: Pod) -> bool:
     """Return whether a selector matches a pod, including the labels that Kubernetes adds."""
-    expressions = {"matchExpressions": selector.get("matchExpressions")}
-    return not pod.lacks(fields(selector, "matchLabels")) and matches(expressions, pod.labels)
+    missed = pod.lacks(fields(selector, "matchLabels"))
+    return not (missed or any(unsatisfied_expressions(selector, pod.labels)))
 
 
 def unsatisfied_expressions(selector: Labels, labels: Labels) -> Iterator[tuple[FieldPath, str]]:

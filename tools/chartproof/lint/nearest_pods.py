@@ -1,24 +1,31 @@
 """Explaining why a selector matches no pod."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.generated import may_create_pods, operator_resource_for
 from chartproof.kubernetes.pods import may_await_pods, pods_in
-from chartproof.lint.findings import Severity
-from chartproof.paths import fields
+from chartproof.lint.findings import Finding, Severity
+from chartproof.paths import FieldPath, fields
 
 
-@dataclass(frozen=True)
-class Miss:
+class Miss(NamedTuple):
     """Why a selector matches no pod, and how serious that is."""
 
     reason: str
     severity: Severity
+
+
+def report_miss(
+    release: Release, owner: Manifest, path: FieldPath, selector: Mapping[str, Any]
+) -> Finding:
+    """Report that the selector at `path` of a Service or a policy matches no pod."""
+    reason, severity = nearest_miss(release, owner, selector)
+    message = f"the {owner.kind} selects no pod of the release: {reason}"
+    return Finding.at(owner, path, message, severity=severity)
 
 
 def nearest_miss(release: Release, owner: Manifest, selector: Mapping[str, Any]) -> Miss:

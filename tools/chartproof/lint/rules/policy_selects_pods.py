@@ -15,7 +15,7 @@ from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.kubernetes.selectors import POLICIES, is_empty, policy_pods
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.nearest_pods import nearest_miss
+from chartproof.lint.nearest_pods import report_miss
 from chartproof.paths import fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
@@ -29,10 +29,4 @@ def check(release: Release) -> Iterator[Finding]:
         if policy.namespace in SYSTEM_NAMESPACES or is_empty(selector):
             continue
         if not policy_pods(release, policy):
-            miss = nearest_miss(release, policy, selector)
-            yield Finding.at(
-                policy,
-                path,
-                f"the {policy.kind} selects no pod of the release: {miss.reason}",
-                severity=miss.severity,
-            )
+            yield report_miss(release, policy, path, selector)

@@ -15,7 +15,7 @@ from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import selected
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.nearest_pods import nearest_miss
+from chartproof.lint.nearest_pods import report_miss
 from chartproof.paths import dig, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
@@ -30,10 +30,4 @@ def check(release: Release) -> Iterator[Finding]:
         if selects_cluster_component(selector):
             continue
         if not selected(release, service) and service.namespace not in SYSTEM_NAMESPACES:
-            miss = nearest_miss(release, service, {"matchLabels": selector})
-            yield Finding.at(
-                service,
-                ("spec", "selector"),
-                f"the Service selects no pod of the release: {miss.reason}",
-                severity=miss.severity,
-            )
+            yield report_miss(release, service, ("spec", "selector"), {"matchLabels": selector})
