@@ -35,9 +35,8 @@ _CIDR = rf"{IP}/\d+"
 def _has_ports(node: Node) -> Iterator[Violation]:
     is_headless = node.get("clusterIP") == "None" or node.get("clusterIPs") == ["None"]
     if not (is_headless or node.get("type") == "ExternalName" or node.has("ports")):
-        yield node.violation(
-            "ports", "is empty; only a headless or ExternalName Service needs none"
-        )
+        problem = "is empty; only a headless or ExternalName Service needs none"
+        yield node.violation("ports", problem)
 
 
 def _has_no_node_ports(node: Node) -> Iterator[Violation]:
@@ -53,9 +52,8 @@ def _node_ports_differ(node: Node) -> Iterator[Violation]:
         number = declared.get("nodePort")
         key = number, declared.get("protocol") or "TCP"
         if number and key in seen:
-            yield Violation(
-                (*node.path, *path, "nodePort"), f"another port has nodePort {number} too"
-            )
+            problem = f"another port has nodePort {number} too"
+            yield Violation((*node.path, *path, "nodePort"), problem)
         seen.append(key)
 
 

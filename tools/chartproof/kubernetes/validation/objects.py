@@ -59,9 +59,8 @@ def _annotations_fit(node: Node) -> Iterator[Violation]:
     annotations = fields(node.value, "annotations")
     size = sum(_size(key) + _size(value) for key, value in annotations.items())
     if size > _MAX_ANNOTATION_BYTES:
-        yield node.violation(
-            "annotations", f"have {size:,} bytes; {_MAX_ANNOTATION_BYTES:,} are allowed"
-        )
+        problem = f"have {size:,} bytes; {_MAX_ANNOTATION_BYTES:,} are allowed"
+        yield node.violation("annotations", problem)
 
 
 def _data_fits(node: Node) -> Iterator[Violation]:
@@ -76,9 +75,8 @@ def _data_fits(node: Node) -> Iterator[Violation]:
     size = sum(sizes.values())
     if size > MAX_DATA_BYTES:
         field = plain if node.get(plain) else encoded
-        yield node.violation(
-            field, f"has {size:,} bytes; {MAX_DATA_BYTES:,} are allowed, so split it"
-        )
+        problem = f"has {size:,} bytes; {MAX_DATA_BYTES:,} are allowed, so split it"
+        yield node.violation(field, problem)
 
 
 def _secret_has_the_keys_of_its_type(node: Node) -> Iterator[Violation]:

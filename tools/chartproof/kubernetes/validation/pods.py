@@ -71,9 +71,8 @@ def _one_success_is_enough(node: Node) -> Iterator[Violation]:
 
 def _privileged_may_escalate(node: Node) -> Iterator[Violation]:
     if node.get("privileged") is True and node.get("allowPrivilegeEscalation") is False:
-        yield node.violation(
-            "allowPrivilegeEscalation", "is false, but the container is privileged"
-        )
+        problem = "is false, but the container is privileged"
+        yield node.violation("allowPrivilegeEscalation", problem)
 
 
 def _host_ports_equal_container_ports(node: Node) -> Iterator[Violation]:

@@ -51,9 +51,8 @@ def _requests_fit_limits(node: Node) -> Iterator[Violation]:
             problem = f"the request for {name} is {request}, but its limit of null counts as 0"
             yield Violation(path, f"{problem}. Remove the limit's key, or set a higher limit")
         elif allowed is not None and requested > allowed:
-            yield Violation(
-                path, f"the request for {name} is {request}, above its limit of {limit}"
-            )
+            problem = f"the request for {name} is {request}, above its limit of {limit}"
+            yield Violation(path, problem)
 
 
 def _is_exclusive(name: str) -> bool:

@@ -43,9 +43,8 @@ def _pods_always_restart(node: Node) -> Iterator[Violation]:
 
 def _pods_can_finish(node: Node) -> Iterator[Violation]:
     if node.get(_RESTART_POLICY) in (None, "", "Always"):
-        yield node.violation(
-            _RESTART_POLICY, "must be OnFailure or Never in a Job; Always is the default"
-        )
+        problem = "must be OnFailure or Never in a Job; Always is the default"
+        yield node.violation(_RESTART_POLICY, problem)
 
 
 def _indexes_are_counted(node: Node) -> Iterator[Violation]:
@@ -80,9 +79,8 @@ def _daemon_set_surges_or_replaces(node: Node) -> Iterator[Violation]:
     surges = node.get("rollingUpdate.maxSurge") not in (None, *_ZERO)
     replaces = node.get("rollingUpdate.maxUnavailable") not in _ZERO  # Unset means 1.
     if surges == replaces:
-        yield node.violation(
-            "rollingUpdate", "needs exactly one of maxSurge and maxUnavailable to be 0"
-        )
+        problem = "needs exactly one of maxSurge and maxUnavailable to be 0"
+        yield node.violation("rollingUpdate", problem)
 
 
 def _schedule_parses(node: Node) -> Iterator[Violation]:
@@ -91,11 +89,6 @@ def _schedule_parses(node: Node) -> Iterator[Violation]:
         return
     if problem := schedule_problem(schedule):
         yield node.violation("schedule", f"is {schedule!r}; {problem}")
-
-
-def _metric_has_its_source(node: Node) -> Iterator[Violation]:
-    if source := _METRIC_SOURCES.get(str(node.get("type"))):
-        yield from required(source)(node)
 
 
 def _target_has_a_value(node: Node) -> Iterator[Violation]:
@@ -183,7 +176,7 @@ CHECKS: Checks = {
     "autoscaling.MetricSpec": [
         required("type"),
         one_of("type", *_METRIC_SOURCES),
-        _metric_has_its_source,
+        *(when("type", (kind,), required(source)) for kind, source in _METRIC_SOURCES.items()),
     ],
     "autoscaling.MetricTarget": [
         required("type"),
