@@ -49,10 +49,11 @@ class ChangedLines:
     """The lines of a chart's templates that `other` lacks, except for comments and blank lines.
 
     A line that names a changed file, as in `.Files.Get "app.conf"`, also counts as changed.
+    With `is_old`, only the removed lines are reported, because the new chart has the replaced ones.
     """
 
-    def __init__(self, chart: Chart, other: Chart) -> None:
-        self._chart = chart
+    def __init__(self, chart: Chart, other: Chart, *, is_old: bool) -> None:
+        self._chart, self._is_old = chart, is_old
         folders = tuple(f"{name}/templates/" for name in chart.local_charts)
         changed_files = [
             f'"{file.partition("/")[2]}"'
@@ -67,37 +68,36 @@ class ChangedLines:
                 file, text, other.files.get(_path_in(file, other), ""), changed_files
             )
         ]
-        self.branches = [*dict.fromkeys(branch for line in self._lines for branch in line.branches)]
+        self._reported = [line for line in self._lines if not (is_old and line.is_replaced)]
+        self.branches = _branches_of(self._lines)
 
     @property
     def places(self) -> list[Place]:
         """The file and number of each changed line."""
         return [Place(self._chart.locate(line.file), (line.number,)) for line in self._lines]
 
-    def ranges(self, *, is_old: bool) -> Iterator[Lines]:
-        """Yield the ranges of changed lines. For the old chart, yield only the removed lines."""
-        return _ranges(self._reportable(is_old), is_old)
+    def ranges(self) -> Iterator[Lines]:
+        """Yield the ranges of changed lines."""
+        return _ranges(self._reported, self._is_old)
 
-    def unreached(self, cases: Sequence[Case], *, is_old: bool) -> Iterator[Lines]:
+    def unreached(self, cases: Sequence[Case]) -> Iterator[Lines]:
         """Yield the ranges of changed lines that no case reaches.
 
         A line with a condition counts as reached only if the cases make it both true and false.
         """
-        lines = self._reportable(is_old)
-        reach = Reach(
-            self._chart, [*dict.fromkeys(branch for line in lines for branch in line.branches)]
-        )
+        reach = Reach(self._chart, _branches_of(self._reported))
         for record in (reach.record_marks, reach.record_failures):
             for case in cases:
                 if reach.missing:
                     with suppress(InputError):
                         record(case)
 
-        unreached = [line for line in lines if not reach.taken.keys() >= set(line.branches)]
-        return _ranges(unreached, is_old)
+        unreached = [it for it in self._reported if not reach.taken.keys() >= set(it.branches)]
+        return _ranges(unreached, self._is_old)
 
-    def _reportable(self, is_old: bool) -> list[_Line]:
-        return [line for line in self._lines if not (is_old and line.is_replaced)]
+
+def _branches_of(lines: Sequence[_Line]) -> list[Branch]:
+    return [*dict.fromkeys(branch for line in lines for branch in line.branches)]
 
 
 def _path_in(file: str, chart: Chart) -> str:

@@ -6,7 +6,7 @@ that show a new difference are compared in full.
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from chartproof.chart.case_generation.changes import (
@@ -88,32 +88,26 @@ def _suite_cases(old: Chart, new: Chart) -> list[ExtraCase]:
     return [ExtraCase(case, is_realistic=case.values in old_values) for case in cases]
 
 
-@dataclass
 class ExtraCases:
     """Finds the cases that show differences which the charts' own (`written`) cases don't."""
 
-    old: Chart
-    new: Chart
-    written: Sequence[Case]
-    suites: Sequence[ExtraCase]
-    _tried: list[Case] = field(default_factory=list)
-    _known: set[object] = field(default_factory=set)
-    _shrunk: int = 0
-
-    def __post_init__(self) -> None:
-        self._old_lines = ChangedLines(self.old, self.new)
-        self._new_lines = ChangedLines(self.new, self.old)
+    def __init__(
+        self, old: Chart, new: Chart, written: Sequence[Case], suites: Sequence[ExtraCase]
+    ) -> None:
+        self.old, self.new, self.written, self.suites = old, new, written, suites
+        self._old_lines = ChangedLines(old, new, is_old=True)
+        self._new_lines = ChangedLines(new, old, is_old=False)
+        self._tried: list[Case] = []
+        self._known: set[object] = set()
+        self._shrunk = 0
 
     def changed_lines(self) -> list[Lines]:
-        return [*self._new_lines.ranges(is_old=False), *self._old_lines.ranges(is_old=True)]
+        return [*self._new_lines.ranges(), *self._old_lines.ranges()]
 
     def unreached(self) -> list[Lines]:
         """Return the changed lines that none of the cases tried so far reaches."""
         upgrades = [with_options(case, is_upgrade=True) for case in self._tried]
-        return [
-            *self._new_lines.unreached(upgrades, is_old=False),
-            *self._old_lines.unreached(self._tried, is_old=True),
-        ]
+        return [*self._new_lines.unreached(upgrades), *self._old_lines.unreached(self._tried)]
 
     def find(self) -> Iterator[ExtraCase]:
         """Yield the extra cases."""
@@ -167,12 +161,7 @@ class ExtraCases:
 
     def _smallest_cases(self, search: Search, changes: ValueChanges) -> Iterator[ExtraCase]:
         """Yield a minimal case for each new difference that these changed values reveal."""
-        whole = search.case(changes)
-        differences = self._differences(whole)
-        if differences is None:
-            return
-
-        self._record_tried(whole, differences)
+        differences = self._try(search.case(changes))
         while new := self._new_differences(differences):
             smallest = self._shrink(search, changes, min(new).place)
             case = search.case(smallest)
@@ -187,9 +176,8 @@ class ExtraCases:
         self, search: Search, changes: ValueChanges, place: tuple[str, ...]
     ) -> ValueChanges:
         def differs(subset: ValueChanges) -> bool:
-            return any(
-                found.place == place for found in self._differences(search.case(subset)) or ()
-            )
+            differences = self._differences(search.case(subset)) or ()
+            return any(found.place == place for found in differences)
 
         self._shrunk += 1
         if self._shrunk > _MAX_SHRUNK:
@@ -200,19 +188,18 @@ class ExtraCases:
 
     def _record_differences(self, case: Case) -> bool:
         """Record the differences that a case shows, and return whether any of them is new."""
-        differences = self._differences(case)
-        if differences is None:
-            return False
-
-        self._record_tried(case, differences)
+        differences = self._try(case)
         is_new = bool(self._new_differences(differences))
         for place, value in differences:
             self._known |= {place, (place[-1], value)}
         return is_new
 
-    def _record_tried(self, case: Case, differences: set[_Difference]) -> None:
-        if all(place[0] != _FAILURE for place, _ in differences):
+    def _try(self, case: Case) -> set[_Difference]:
+        """Return a case's differences, and count the case as tried if both charts render it."""
+        differences = self._differences(case)
+        if differences is not None and all(place[0] != _FAILURE for place, _ in differences):
             self._tried.append(case)
+        return differences or set()
 
     def _new_differences(self, differences: set[_Difference]) -> list[_Difference]:
         """Return the differences that no earlier case has shown.
