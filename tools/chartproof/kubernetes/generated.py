@@ -8,12 +8,10 @@ from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import custom_resources
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET
+from chartproof.kubernetes.references import Target
 from chartproof.kubernetes.schemas import group_of
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import dig, each, leaves, list_at
-
-Target = tuple[str, str, str]
-"""Kind, namespace and name."""
 
 _WORD = re.compile(r"[a-z0-9][a-z0-9.-]*")
 _RESOURCES = (("secrets", SECRET), ("configmaps", CONFIG_MAP))

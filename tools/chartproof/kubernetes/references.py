@@ -22,6 +22,9 @@ from chartproof.kubernetes.scope import namespace_of
 from chartproof.kubernetes.volumes import mounts
 from chartproof.paths import FieldPath, dig, each
 
+Target = tuple[str, str, str]
+"""An object's kind, namespace and name."""
+
 _NOT_OBJECTS = {"User", "Group"}
 _DEFAULT_WEBHOOK_PORT = 443
 
@@ -46,7 +49,7 @@ class Reference:
     is_essential: bool = True
 
     @property
-    def target(self) -> tuple[str, str, str]:
+    def target(self) -> Target:
         """The target's kind, namespace and name."""
         return self.kind, self.namespace, self.name
 
@@ -69,7 +72,7 @@ def find(release: Release, reference: Reference) -> Manifest | None:
 
 
 @indexed_per_release
-def _objects_called(release: Release) -> Iterator[tuple[tuple[str, str, str], Manifest]]:
+def _objects_called(release: Release) -> Iterator[tuple[Target, Manifest]]:
     for manifest in release.manifests:
         yield (manifest.kind, namespace_of(manifest), manifest.name), manifest
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level, immutable_field, is_digest
-from chartproof.diff.checks.restarts import WORKLOAD_TEMPLATE
+from chartproof.diff.checks.restarts import template_changes
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.kubernetes.crds import CRD
 from chartproof.kubernetes.hooks import events
@@ -87,15 +87,15 @@ def find_changed_objects(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _changed_in_place(pair: Pair) -> Iterator[Change]:
-    template = WORKLOAD_TEMPLATE.get(pair.old.kind)
     reported = {change.field for change in immutable_fields(pair)}
+    in_template = {change.path for change in template_changes(pair)}
     changes = tuple(
         change
         for change in pair.significant_changes
         # Paired objects are in the same namespace, even if only one of them states it.
         if change.path not in (("apiVersion",), ("metadata", "namespace"))
         and change.name not in reported
-        and not (template and change.path[: len(template)] == template)
+        and change.path not in in_template
     )
 
     if pair.old.kind == CRD:  # `find_crd_changes` rates the schemas, which are too long to show.

@@ -7,8 +7,10 @@ from chartproof.comparison import FieldChange
 from chartproof.diff.cases.upgrade import Upgrade
 from chartproof.diff.change import Change, Level, bump_between, is_digest
 from chartproof.diff.pairing import Pair, Resource, is_version_label
-from chartproof.kubernetes.references import Reference, references
-from chartproof.paths import Item, dig, each
+from chartproof.kubernetes.pods import Pod
+from chartproof.kubernetes.references import Reference, Target, references
+from chartproof.kubernetes.volumes import mounts
+from chartproof.paths import Item, dig
 
 WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(
@@ -24,8 +26,6 @@ _GOES_STALE = "configuration-goes-stale"
 _PODS_REPLACED, _FOLLOW_LATER = ROLLOUTS = "pods-replaced", "pods-follow-later"
 _TAG_SUFFIX = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
-Target = tuple[str, str, str]
-"""Kind, namespace and name."""
 
 
 def template_changes(pair: Pair) -> tuple[FieldChange, ...]:
@@ -87,10 +87,8 @@ def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
     for old, new in images:
         level, is_from_tags = image_bump(old, new)
         bump = f", a {level} bump" if is_from_tags else ""
-        field = FieldChange((), old, new)
-        yield Change(
-            IMAGE_CHANGES, level, label, f"runs a new image{bump}", "", (field,), (rollout,)
-        )
+        fields = (FieldChange((), old, new),)
+        yield Change(IMAGE_CHANGES, level, label, f"runs a new image{bump}", "", fields, (rollout,))
 
     # Show version labels only if nothing else changes: then they are why the pods are replaced.
     shown = [change for change in changes if not is_version_label(change)] or [*changes]
@@ -174,12 +172,8 @@ def _is_read_once(reference: Reference) -> bool:
 
     at = path.index("volumes")
     volume = dig(body, *path[: at + 2], "name")
-    return any(
-        mount.get("name") == volume and mount.get("subPath")
-        for containers in ("containers", "initContainers")
-        for container, _ in each(body, *path[:at], containers)
-        for _, mount in each(body, *container, "volumeMounts")
-    )
+    pod = Pod(reference.manifest, path[: at - 1])
+    return any(mount.get("name") == volume and mount.get("subPath") for _, mount in mounts(pod))
 
 
 def image_bump(old: str, new: str) -> tuple[Level, bool]:

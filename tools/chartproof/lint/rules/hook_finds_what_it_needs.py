@@ -15,7 +15,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release, indexed_per_release
 from chartproof.kubernetes.hooks import events, unavailable_reason
 from chartproof.kubernetes.pods import pods
-from chartproof.kubernetes.references import Reference, find, references
+from chartproof.kubernetes.references import Reference, Target, find, references
 from chartproof.lint.findings import Finding
 
 
@@ -54,7 +54,7 @@ def _dependencies(release: Release, reference: Reference) -> Iterator[Manifest]:
 
 
 @indexed_per_release
-def _bindings_of(release: Release) -> Iterator[tuple[tuple[str, str, str], Manifest]]:
+def _bindings_of(release: Release) -> Iterator[tuple[Target, Manifest]]:
     return ((it.target, it.manifest) for it in references(release) if "subjects" in it.path)
 
 

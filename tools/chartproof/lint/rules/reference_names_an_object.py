@@ -48,7 +48,7 @@ from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects, may_create, operator_resource_for
 from chartproof.kubernetes.names import is_object_name
 from chartproof.kubernetes.pods import TEMPLATE
-from chartproof.kubernetes.references import Reference, find, references
+from chartproof.kubernetes.references import Reference, Target, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
 from chartproof.lint.findings import Finding, Severity
@@ -62,7 +62,7 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 def check(release: Release) -> Iterator[Finding]:
     """Report each referenced object that isn't rendered, once."""
     generated = set(generated_objects(release))
-    missing: dict[tuple[str, str, str], Reference] = {}
+    missing: dict[Target, Reference] = {}
     for reference in sorted(references(release), key=lambda it: not it.is_essential):
         known = reference.target in generated or exists_in_every_cluster(*reference.target)
         if not (known or reference.optional or find(release, reference)):
@@ -77,12 +77,8 @@ def check(release: Release) -> Iterator[Finding]:
 def _report_missing(release: Release, reference: Reference, value: str | None) -> Finding:
     kind, name = reference.kind, reference.name
     if creator := _creator(release, reference, value):
-        return Finding.at(
-            reference.manifest,
-            reference.path,
-            f"{kind} {name} {creator}",
-            severity=Severity.NOTE,
-        )
+        message = f"{kind} {name} {creator}"
+        return Finding.at(reference.manifest, reference.path, message, severity=Severity.NOTE)
 
     known = [other.name for other in _candidates(release, reference)]
     is_other_namespace = reference.namespace not in ("", release.options.namespace)
