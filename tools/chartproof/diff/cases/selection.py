@@ -86,12 +86,8 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> SelectedCa
         chosen = list(dict.fromkeys(new_names.get(name, name) for name in selection.names))
         for name in chosen:
             if name not in known:
-                suggestion = nearest(name, known)
-                hint = (
-                    f", did you mean {suggestion}?"
-                    if suggestion
-                    else f": {', '.join(sorted(known))}"
-                )
+                similar = nearest(name, known)
+                hint = f", did you mean {similar}?" if similar else f": {', '.join(sorted(known))}"
                 raise InputError(f"--case: neither chart has a case {name!r}{hint}")
     elif selection.files or selection.sets:
         base = base_case(new.path, "given values") if new.download else Case("given values")

@@ -102,6 +102,5 @@ def _subchart_versions(chart: Chart) -> Mapping[str, str]:
     for dependency in chart.metadata.get("dependencies") or []:
         name = str(dependency["name"])
         text = chart.files.get(f"{chart.name}/charts/{name}/Chart.yaml", "")
-        fields = yamlio.load(text) if text else None
-        versions[name] = str((fields or dependency).get("version", ""))
+        versions[name] = str((yamlio.load(text) or dependency).get("version", ""))
     return versions

@@ -56,9 +56,8 @@ def schema_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Itera
             # New keys are already reported as added values.
             if narrowing.keyword != REFUSED and narrowing.is_certain:
                 path = format_path((*prefix, *narrowing.path))
-                yield Change(
-                    "value-widened", Level.MINOR, VALUES, narrowing.describe_widening(), path
-                )
+                message = narrowing.describe_widening()
+                yield Change("value-widened", Level.MINOR, VALUES, message, path)
 
 
 def _rate(narrowing: Narrowing, path: FieldPath, upgrades: Sequence[Upgrade]) -> Change:

@@ -211,14 +211,9 @@ def _compare_keywords(node: _Node) -> Iterator[Narrowing]:
         before, after = (_format_choices(side.get("type")) for side in (wide, narrow))
         yield Narrowing(node.path, "type", before, after)
 
-    old_choices = _allowed_values(wide)
-    new_choices = _allowed_values(narrow)
-    if new_choices is not None and (
-        old_choices is None or any(choice not in new_choices for choice in old_choices)
-    ):
-        yield Narrowing(
-            node.path, "enum", _format_choices(old_choices), _format_choices(new_choices)
-        )
+    old, new = _allowed_values(wide), _allowed_values(narrow)
+    if new is not None and (old is None or any(choice not in new for choice in old)):
+        yield Narrowing(node.path, "enum", _format_choices(old), _format_choices(new))
 
     yield from _compare_bounds(node)
     if node.both_accept("object"):

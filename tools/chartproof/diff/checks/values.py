@@ -100,7 +100,7 @@ def _classify(
 
     if _is_named(new, path[-2:]):
         return Outcome.READ
-    keys = [path[-1:], *(child[-1:] for child, _ in _with_descendants(path, default))]
+    keys = [child[-1:] for child, _ in _with_descendants(path, default)]
     return Outcome.IGNORED if any(_is_named(old, key) for key in keys) else Outcome.NEVER_READ
 
 
