@@ -1,11 +1,11 @@
 """Duplicates in lists that Kubernetes treats as maps (`x-kubernetes-list-map-keys`)."""
 
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.kubernetes.schemas import Version
-from chartproof.kubernetes.validation.nodes import Node, nodes_of
+from chartproof.kubernetes.schemas import Schemas, Version, schemas_for
 from chartproof.paths import FieldPath
 
 _KEYS = "x-kubernetes-list-map-keys"
@@ -20,26 +20,45 @@ class Duplicate(NamedTuple):
     key: str
 
 
-def duplicates_of(manifest: Manifest, version: Version) -> Iterator[Duplicate]:
+@lru_cache(maxsize=1024)  # Cases share most documents.
+def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
     """Find the duplicate items of an object. Skip unknown kinds and items without a key."""
-    for node in nodes_of(manifest, version):
-        if node.type == "list" and _KEYS in node.schema:
-            yield from _duplicates_in_list(node)
+    schemas = schemas_for(version)
+    name = schemas.kinds.get((manifest.api_version, manifest.kind), "")
+    return [*_duplicates(schemas, {"$ref": name}, manifest.body, ())]
 
 
-def _duplicates_in_list(node: Node) -> Iterator[Duplicate]:
-    fields = node.schema[_KEYS]
+def _duplicates(
+    schemas: Schemas, schema: dict[str, Any], body: Any, path: FieldPath
+) -> Iterator[Duplicate]:
+    referenced = str(schema.get("$ref")).rpartition("/")[2]
+    schema = schemas.definitions.get(referenced, schema)
+    if isinstance(body, dict):
+        others = schema.get("additionalProperties")
+        for field, value in body.items():
+            field_schema = schema.get("properties", {}).get(field, others)
+            if isinstance(field_schema, dict):
+                yield from _duplicates(schemas, field_schema, value, (*path, field))
+    elif isinstance(body, list):
+        yield from _duplicates_in_list(schema.get(_KEYS, ()), body, path)
+        for index, item in enumerate(body):
+            yield from _duplicates(schemas, schema.get("items", {}), item, (*path, index))
+
+
+def _duplicates_in_list(
+    fields: list[str], items: list[Any], path: FieldPath
+) -> Iterator[Duplicate]:
     seen = set()
-    for index, item in enumerate(node.value):
+    for index, item in enumerate(items):
         key = _format_key(fields, item)
         if key and key in seen:
-            yield Duplicate((*node.path, index, fields[0]), str(node.path[-1]), key)
+            yield Duplicate((*path, index, fields[0]), str(path[-1]), key)
         seen.add(key)
 
 
 def _format_key(fields: list[str], item: Any) -> str:
     """Format an item's key as `name=web`, or return "" if it has none."""
-    if not isinstance(item, dict):
+    if not fields or not isinstance(item, dict):
         return ""
 
     values = {field: item.get(field, _DEFAULTS.get(field)) for field in fields}

@@ -12,5 +12,6 @@ def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:
     """Validate every object of a release with `tables`, from `kubernetes.validation`."""
     schemas = schemas_of(release)
     for manifest in release.manifests:
-        for violation in validate(manifest, schemas.version, *tables):
-            yield Finding.at(manifest, violation.path, violation.problem, hint=violation.hint)
+        for checks in tables:
+            for violation in validate(manifest, schemas.version, checks):
+                yield Finding.at(manifest, violation.path, violation.problem, hint=violation.hint)

@@ -64,5 +64,6 @@ def _violations(
             yield manifest.field_name(violation.path), f"the value {violation.problem}"
         elif violation.kind is ProblemKind.UNKNOWN_FIELD:
             yield manifest.field_name(violation.path), f"{violation.problem}, with Helm 4"
-    for violation in validate(manifest, schemas.version, *_TABLES):
-        yield manifest.field_name(violation.path), violation.problem
+    for checks in _TABLES:
+        for violation in validate(manifest, schemas.version, checks):
+            yield manifest.field_name(violation.path), violation.problem

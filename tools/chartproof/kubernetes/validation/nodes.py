@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from itertools import product
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest
@@ -13,7 +12,7 @@ from chartproof.paths import FieldPath, dig, format_path
 
 @dataclass(frozen=True)
 class Node:
-    """A value at `path` of an object. `type` is `list`, or an API type such as `core.Probe`."""
+    """A value at `path` of an object. `type` is its API type without version: `core.Probe`."""
 
     type: str
     path: FieldPath
@@ -42,17 +41,15 @@ Checks = Mapping[str, Sequence[Check]]
 """Checks by API type."""
 
 
-def validate(manifest: Manifest, version: Version, *tables: Checks) -> Iterator[Violation]:
+def validate(manifest: Manifest, version: Version, checks: Checks) -> Iterator[Violation]:
     """Run the checks on each part of a built-in object. Custom resources always pass."""
-    # The API server ignores a new object's status.
-    nodes = [node for node in nodes_of(manifest, version) if node.path[:1] != ("status",)]
-    for checks, node in product(tables, nodes):
+    for node in _nodes_of(manifest, version):
         for check in checks.get(node.type, ()):
             yield from check(node)
 
 
 @lru_cache(maxsize=1024)
-def nodes_of(manifest: Manifest, version: Version) -> list[Node]:
+def _nodes_of(manifest: Manifest, version: Version) -> list[Node]:
     """List an object's typed parts. Cached, because cases render mostly the same documents."""
     schemas = schemas_for(version)
     name = schemas.kinds.get((manifest.api_version, manifest.kind))
@@ -64,12 +61,14 @@ def nodes_of(manifest: Manifest, version: Version) -> list[Node]:
 def _walk(
     definitions: Mapping[str, Any], schema: Mapping[str, Any], value: Any, path: FieldPath
 ) -> Iterator[Node]:
-    if value is None:
+    if value is None or path == ("status",):  # the API server ignores a new object's status
         return
 
     if "$ref" in schema:
         name = schema["$ref"].rpartition("/")[2]
         group, _, kind = name.split(".")[-3:]
+        if kind == "JSONSchemaProps":  # Skip a CRD's schema: it is large, and no check needs it.
+            return
         schema = definitions[name]
         if isinstance(value, dict) or "properties" not in schema:
             yield Node(f"{group}.{kind}", path, value, schema)
@@ -80,6 +79,5 @@ def _walk(
             if isinstance(inner, dict):
                 yield from _walk(definitions, inner, item, (*path, key))
     elif isinstance(value, list) and "items" in schema:
-        yield Node("list", path, value, schema)
         for index, item in enumerate(value):
             yield from _walk(definitions, schema["items"], item, (*path, index))
