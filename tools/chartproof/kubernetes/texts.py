@@ -71,7 +71,8 @@ def without_blobs(text: str) -> str:
 
 def name_of(manifest: Manifest, path: FieldPath) -> str:
     """Return the name of the variable at `path`, or else its key."""
-    return str(dig(manifest.body, *path[:-1], "name") or path[-1])
+    variable = dig(manifest.body, *path[:-1], "name") if path[-1] == "value" else None
+    return str(variable or path[-1])
 
 
 def without_comments(text: str) -> str:

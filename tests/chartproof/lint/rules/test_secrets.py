@@ -34,6 +34,12 @@ def test_plaintext_secrets_are_reported_but_never_printed() -> None:
     assert not any("hidden" in str(finding) for finding in findings)
 
 
+def test_key_called_name_hides_no_password_beside_it() -> None:
+    data = "{name: shop, password: x7Kq2mLp9s}"
+    settings = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata: {data}\n"
+    assert [finding.field for finding in found_in(PLAINTEXT_RULE, settings)] == ["data.password"]
+
+
 RELEASE_POD = """
 ---
 apiVersion: v1
