@@ -147,7 +147,7 @@ class Reconciler:
             self._needs_rebalance = False
 
 
-@dataclass
+@dataclass(repr=False)  # `desired` has passwords.
 class Pass:
     """Tries each change once, and remembers why some were not applied."""
 
