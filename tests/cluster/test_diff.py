@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from kr8s.objects import Deployment
+from kr8s.objects import Deployment, PersistentVolumeClaim
 
 from devcluster.engine import Cluster
 from devcluster.host.programs import Program
@@ -93,3 +93,15 @@ def test_upgrade_that_removes_replicas_leaves_one_pod(
         assert done.returncode == 0, done.stderr
         api = connect(cluster.kubeconfig, None)
         assert Deployment.get("web", namespace=target.namespace, api=api).spec.replicas == 1
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("tool", [HELM3, HELM4], ids=["helm3", "helm4"])
+def test_upgrade_keeps_only_the_claim_whose_policy_is_exactly_keep(
+    tool: Program, cluster: Cluster, tmp_path: Path
+) -> None:
+    with upgraded(tool, cluster, "deleted-claim", tmp_path) as (done, target):
+        assert done.returncode == 0, done.stderr
+        api = connect(cluster.kubeconfig, None)
+        claims = PersistentVolumeClaim.list(namespace=target.namespace, api=api)
+        assert [it.name for it in claims if "deletionTimestamp" not in it.metadata] == ["kept"]

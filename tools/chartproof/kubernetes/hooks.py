@@ -48,7 +48,7 @@ def unavailable_reason(needed: Manifest, manifest: Manifest, event: str) -> str 
     before = created_at & set(_EARLIER_EVENTS.get(event, ()))
     if before and is_deleted(needed):
         return f"Helm deletes it after {' and '.join(sorted(before))}: hook-succeeded"
-    if before or _is_kept(needed):
+    if before or needed.is_kept:
         return None
 
     if event == "post-delete":
@@ -75,8 +75,3 @@ def _run_order(manifest: Manifest) -> tuple[int, str, int]:
     is_known = manifest.kind in INSTALL_ORDER
     rank = INSTALL_ORDER.index(manifest.kind) if is_known else len(INSTALL_ORDER)
     return weight, manifest.name, rank
-
-
-def _is_kept(manifest: Manifest) -> bool:
-    """Return whether an object outlives its release."""
-    return manifest.annotations.get("helm.sh/resource-policy") == "keep"

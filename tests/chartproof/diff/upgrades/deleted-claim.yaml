@@ -1,4 +1,4 @@
-# A deleted PersistentVolumeClaim loses its data, unless its resource policy is keep.
+# A deleted PersistentVolumeClaim loses its data, unless its resource policy is exactly `keep`.
 version: 2.0.0
 old:
   values.yaml: |
@@ -8,6 +8,7 @@ old:
     kind: PersistentVolumeClaim
     metadata:
       name: data
+      annotations: {helm.sh/resource-policy: Keep}
     spec:
       accessModes: [ReadWriteOnce]
       resources:

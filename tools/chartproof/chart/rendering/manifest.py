@@ -154,6 +154,11 @@ class Manifest:
         """The events that trigger the hook."""
         return [event.strip().lower() for event in str(self.annotations.get(HOOK)).split(",")]
 
+    @property
+    def is_kept(self) -> bool:
+        """Whether Helm keeps the object instead of deleting it. An upgrade needs exactly `keep`."""
+        return self.annotations.get("helm.sh/resource-policy") == "keep"
+
     def objects(self) -> Iterator[Manifest]:
         """Yield the items of a List, nothing for an empty document, or else this object."""
         if self.kind.endswith("List") and isinstance(items := self.body.get("items"), list):

@@ -78,7 +78,7 @@ def find_removed_objects(upgrade: Upgrade) -> Iterator[Change]:
             yield Change("kind-changes", Level.MAJOR, resource.label, message)
         elif resource.label in hooks:
             yield _becomes_hook(resource, hooks[resource.label])
-        elif _is_kept(resource):
+        elif resource.manifest.is_kept:
             message = "leaves the release but stays in the cluster: resource-policy keep"
             yield Change("object-left-behind", Level.MINOR, resource.label, message)
         else:
@@ -96,16 +96,11 @@ def _becomes_hook(resource: Resource, hook: Resource) -> Change:
     pre-upgrade hooks and before the post-upgrade hooks, so only a post-upgrade hook restores it.
     """
     level, effect = _rate_deletion(resource)
-    survives = _is_kept(resource) or "post-upgrade" in hook.manifest.hook_events
+    survives = resource.manifest.is_kept or "post-upgrade" in hook.manifest.hook_events
     if survives or level < Level.MAJOR:
         return Change("object-becomes-hook", Level.MINOR, resource.label, "becomes a hook")
     message = f"becomes a hook, so the upgrade deletes it: {effect}"
     return Change("object-becomes-hook", level, resource.label, message)
-
-
-def _is_kept(resource: Resource) -> bool:
-    """Return whether Helm keeps an object instead of deleting it."""
-    return str(resource.manifest.annotations.get("helm.sh/resource-policy", "")).lower() == "keep"
 
 
 def _rate_rename(pair: Pair) -> Change:
@@ -115,7 +110,7 @@ def _rate_rename(pair: Pair) -> Change:
     else:
         action = f"is renamed {new.label}"
 
-    if _is_kept(resource):
+    if resource.manifest.is_kept:
         message = f"{action}, and the old one stays in the cluster: resource-policy keep"
         return Change("object-left-behind", Level.MAJOR, resource.label, message)
 
