@@ -2,6 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import groupby
+from operator import attrgetter
 from pathlib import Path
 
 from chartproof.chart.templates.branches import Branch
@@ -36,8 +38,9 @@ class Coverage:
     def by_file(self) -> dict[str, Coverage]:
         """Return the coverage of each template that has branches."""
         coverages = {}
-        for file in sorted({branch.file for branch in self.branches}):
-            branches = [branch for branch in self.branches if branch.file == file]
+        file_of = attrgetter("file")
+        for file, group in groupby(sorted(self.branches, key=file_of), file_of):
+            branches = list(group)
             taken = {branch: self.taken[branch] for branch in branches if branch in self.taken}
             coverages[file] = replace(self, branches=branches, taken=taken)
         return coverages
