@@ -2,7 +2,7 @@
 
 import asyncio
 from concurrent.futures import Future, InvalidStateError, wait
-from contextlib import AbstractAsyncContextManager, ExitStack, suppress
+from contextlib import AbstractAsyncContextManager, suppress
 from contextvars import copy_context
 from threading import Thread
 
@@ -63,9 +63,12 @@ class RunningLifespan:
             self._ended.set_result(None)
 
     def _hold(self) -> None:
-        lifespan = self._app.lifespan
-        # Not nullcontext, which is also async, and so would start the event loop.
-        manager = ExitStack() if lifespan is None else ManagerFactory(lifespan)(self._app)
+        if self._app.lifespan is None:
+            self._started.set_result(None)
+            self._stopping.result()
+            return
+
+        manager = ManagerFactory(self._app.lifespan)(self._app)
         if isinstance(manager, AbstractAsyncContextManager):
             self._loop.run(self._hold_async(manager))
         else:
