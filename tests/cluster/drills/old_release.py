@@ -4,6 +4,7 @@ The workers have no image, so each revision runs the library and the Python of i
 """
 
 import json
+import os
 import re
 from collections.abc import Iterator
 from dataclasses import replace
@@ -146,8 +147,9 @@ RENEWED = range(40, 50)
 
 @pytest.fixture
 def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
-    user = reader(cluster, "old-release", tmp_path)
-    yield replace(user, target=Target(cluster, "old-release", "own"))
+    namespace = f"old-release-{os.getpid()}"  # These drills can run side by side.
+    user = reader(cluster, namespace, tmp_path)
+    yield replace(user, target=Target(cluster, namespace, "own"))
     delete_namespace(user.target)
 
 

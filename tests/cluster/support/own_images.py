@@ -10,6 +10,7 @@ from pathlib import Path
 from chartproof.shell import run
 from devcluster import REPOSITORY
 from devcluster.engines import docker, images
+from devcluster.host.cache import cache_dir, locked
 from devcluster.host.debian import install_missing
 from tests.cluster.conftest import CLUSTER_NAME
 from tests.cluster.support.reader import Reader
@@ -79,10 +80,13 @@ def queue_types(user: Reader) -> dict[str, str]:
 
 @contextmanager
 def port_forward(user: Reader) -> Iterator[None]:
-    """Run the page's `kubectl port-forward`, as in a second terminal."""
+    """Run the page's `kubectl port-forward`, as in a second terminal, once its port is free."""
     (line,) = (line for line in shell_lines(DEAD_LETTERS) if "port-forward" in line)
     command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *line.split()[1:]]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+    with (
+        locked(cache_dir() / "port-forward.lock"),
+        subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process,
+    ):
         try:
             assert process.stdout
             assert "Forwarding from" in process.stdout.readline()
