@@ -43,7 +43,7 @@ def test_jobs_that_keep_killing_the_worker_are_marked_as_failed(reports: Reports
     def restart_until_marked() -> bool:
         if workers[-1].ended:
             workers.append(reports.start_worker())
-        return all(reports.read(job_id) == ("failed", 50, None, "Reject") for job_id in job_ids)
+        return all(reports.read(job_id) == ("failed", 50, None, "unknown") for job_id in job_ids)
 
     wait_until(restart_until_marked, 600, every_s=0.5)
     assert_done_after_a_redrive(reports, *job_ids)
