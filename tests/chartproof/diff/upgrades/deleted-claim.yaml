@@ -8,6 +8,15 @@ old:
     kind: PersistentVolumeClaim
     metadata:
       name: data
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests: {storage: {{ .Values.size }}}
+    ---
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
+      name: misspelt
       annotations: {helm.sh/resource-policy: Keep}
     spec:
       accessModes: [ReadWriteOnce]
@@ -29,7 +38,7 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 2.0.0, 1 case: defaults
-  major  PersistentVolumeClaim/data: is deleted: its data is deleted too, unless the volume's reclaim policy is Retain
+  major  PersistentVolumeClaim/data, PersistentVolumeClaim/misspelt: is deleted: its data is deleted too, unless the volume's reclaim policy is Retain
   major  values size: is now ignored, although values.yaml still has it
          size: "1Gi" -> nothing
   minor  PersistentVolumeClaim/kept: leaves the release but stays in the cluster: resource-policy keep
