@@ -100,7 +100,7 @@ def test_a_token_is_mounted_for_code_that_asks_the_api(render: Render, component
 
 def test_argo_cd_keeps_what_helm_keeps(release: Release) -> None:
     for manifest in release.manifests:
-        if manifest.annotations.get("helm.sh/resource-policy") == "keep":
+        if manifest.is_kept:
             options = manifest.annotations["argocd.argoproj.io/sync-options"]
             assert options == "Prune=false,Delete=false"
 
