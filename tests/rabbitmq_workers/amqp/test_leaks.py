@@ -2,6 +2,7 @@
 
 import gc
 import logging
+import sys
 import threading
 import tracemalloc
 from collections.abc import Callable, Iterator
@@ -105,6 +106,8 @@ class Footprint:
 
     def take(self, session: int) -> None:
         if session in (WARM_UP, self._last):
+            # The attribute cache of Python holds up to 4,096 names, and looks like a slow leak.
+            sys._clear_internal_caches()
             gc.collect()
             files = len(list(Path("/proc/self/fd").iterdir()))
             traced = tracemalloc.get_traced_memory()[0]
