@@ -375,7 +375,7 @@ class Child:
                 os._exit(LIFESPAN_FAILED)
 
             self._loop.close()
-            self._responder.respond()  # Send the final metrics.
+            self._responder.close()
 
     def end_with_worker(self) -> None:
         """Close the lifespan and kill this process group, once the worker or lifespan is gone."""

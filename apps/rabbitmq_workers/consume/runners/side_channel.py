@@ -107,9 +107,17 @@ class Responder:
                 if self._connection.recv() == SHUTDOWN:
                     begin_shutdown()
                 else:
-                    self.respond()
+                    self._respond()
 
-    def respond(self) -> None:
+    def close(self) -> None:
+        """Send the final metrics, and no more stacks.
+
+        Formatting a stack imports modules, and an import in a daemon thread can deadlock the exit.
+        """
+        self._locate = lambda: None
+        self._respond()
+
+    def _respond(self) -> None:
         """Send the metrics and the stack."""
         with self._lock, suppress(OSError):
             self._connection.send((self._collect(), "".join(traceback.format_tb(self._locate()))))

@@ -1,5 +1,6 @@
 """The child process that runs a handler, tested without a broker or a supervising service."""
 
+import socket
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -100,3 +101,59 @@ def test_shutdown_reaches_a_handler_without_a_signal_that_a_library_could_catch(
             assert failures.result(60) == {}
         finally:
             process._clean_up()
+
+
+FLUSHING = """\
+import _imp, atexit, sys, time
+from pathlib import Path
+import rabbitmq_workers
+
+class SlowDisk:
+    def find_spec(self, *_):
+        time.sleep(1)
+
+# Takes the import lock when it is collected, like the remains of a failed import.
+class Garbage:
+    def __init__(self):
+        self.cycle = self
+
+    def __del__(self):
+        _imp.acquire_lock()
+        _imp.release_lock()
+
+@atexit.register
+def flush():
+    Garbage()
+    Path(__file__).with_name("exiting").touch()
+    time.sleep(0.2)
+
+app = rabbitmq_workers.App()
+
+@app.consumer("orders")
+def handle(body: bytes) -> None:
+    sys.meta_path.insert(0, SlowDisk())
+"""
+
+
+def test_process_ends_although_its_threads_answer_during_its_exit_handlers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Python's exit waits forever for the import lock, if it has frozen a thread that holds it."""
+    (tmp_path / "shop.py").write_text(FLUSHING)
+    monkeypatch.syspath_prepend(tmp_path)
+    settings = ConsumerSettings(handler="shop:app")
+    spec = consumer_of("orders", handle).resolve()
+    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
+    process = Process(settings, spec)
+    try:
+        process.wait_until_ready()
+        assert process.handle(invocation, [Message(b"good")]) == {}
+
+        process._socket.shutdown(socket.SHUT_WR)  # Only the main thread notices this.
+        wait_until((tmp_path / "exiting").exists)
+        process.disconnect()
+        process.inspector.collect()
+
+        assert process.wait(20) is not None
+    finally:
+        process._clean_up()
