@@ -6,13 +6,10 @@ import pytest
 
 from rabbitmq_workers import Message, Reject, Retry
 from rabbitmq_workers.consume.reports import Reporter
-from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consume.runners.invocation import Dispatcher
-from rabbitmq_workers.consume.runners.processes import Process
 from rabbitmq_workers.options import resolve
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.testing import MemoryBroker, Result
-from tests.rabbitmq_workers.conftest import consumer_of
+from tests.rabbitmq_workers.consume.runners.child_process import child_process
 from tests.rabbitmq_workers.fake_queue import consume
 
 ERRORS = {"reject": Reject, "retry": Retry, "bug": OSError}
@@ -66,24 +63,15 @@ def test_rejected_batch_dead_letters_only_the_message_that_is_rejected_alone():
     assert (bad.results, good.results) == ([Result.REJECTED], [Result.HANDLED])
 
 
-def test_handlers_process_reports_the_reason_and_line_of_the_reject(tmp_path, monkeypatch):
-    (tmp_path / "grouped.py").write_text(
+def test_handlers_process_reports_the_reason_and_line_of_the_reject(tmp_path):
+    source = (
         f"from {__name__} import in_thread\n"
         "from rabbitmq_workers import App\n"
         "app = App()\n"
         "app.consumer('orders')(in_thread)\n"
     )
-    monkeypatch.syspath_prepend(tmp_path)
-    settings = ConsumerSettings(handler="grouped:app")
-    spec = consumer_of("orders", in_thread).resolve()
-    invocation = Dispatcher(settings, spec, EventLoop()).invocations["in_thread"]
-
-    process = Process(settings, spec)
-    try:
-        process.wait_until_ready()
-        [failure] = process.handle(invocation, [Message(b"reject")]).values()
-    finally:
-        process._clean_up()
+    with child_process(tmp_path, source, in_thread) as (_, call):
+        [failure] = call(b"reject").values()
 
     assert (failure.result, failure.detail) == (Result.REJECTED, "Reject: no such product")
     assert failure.location == f"test_exception_groups.py:{fail.__code__.co_firstlineno + 1}"

@@ -6,12 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from rabbitmq_workers import Message
-from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consume.runners.invocation import Dispatcher
-from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
-from rabbitmq_workers.settings import ConsumerSettings
-from tests.rabbitmq_workers.conftest import consumer_of
+from rabbitmq_workers.consume.runners.processes import ProcessCrashError
+from tests.rabbitmq_workers.consume.runners.child_process import child_process
 from tests.support.waiting import wait_until
 
 APP = """\
@@ -43,24 +39,13 @@ async def handle(_body: bytes) -> None:
     """Stand in for the handler in the parent process. Only the child runs the real one."""
 
 
-def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (tmp_path / "shop.py").write_text(APP)
-    monkeypatch.syspath_prepend(tmp_path)
-    settings = ConsumerSettings(handler="shop:app")
-    spec = consumer_of("orders", handle).resolve()
-    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
-    process = Process(settings, spec)
-    try:
-        process.wait_until_ready()
+def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(tmp_path: Path) -> None:
+    with child_process(tmp_path, APP, handle) as (process, call):
         assert not process.has_lost_lifespan
         with pytest.raises(ProcessCrashError, match="exit code 70"):
-            process.handle(invocation, [Message(b"crash")])
-        assert process.handle(invocation, [Message(b"good")]) == {}
+            call(b"crash")
+        assert call(b"good") == {}
         assert process.has_lost_lifespan
-    finally:
-        process._clean_up()
 
 
 CRAWLER = """\
@@ -82,25 +67,14 @@ def handle(body: bytes) -> None:
 
 
 def test_shutdown_reaches_a_handler_without_a_signal_that_a_library_could_catch(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path,
 ) -> None:
-    (tmp_path / "crawler.py").write_text(CRAWLER)
-    monkeypatch.syspath_prepend(tmp_path)
-    settings = ConsumerSettings(handler="crawler:app")
-    spec = consumer_of("orders", handle).resolve()
-    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
     started = tmp_path / "started"
-    process = Process(settings, spec)
-
-    with ThreadPoolExecutor(1) as pool:
-        try:
-            process.wait_until_ready()
-            failures = pool.submit(process.handle, invocation, [Message(bytes(started))])
-            wait_until(started.exists)
-            process.announce_shutdown()
-            assert failures.result(60) == {}
-        finally:
-            process._clean_up()
+    with ThreadPoolExecutor(1) as pool, child_process(tmp_path, CRAWLER, handle) as (process, call):
+        failures = pool.submit(call, bytes(started))
+        wait_until(started.exists)
+        process.announce_shutdown()
+        assert failures.result(60) == {}
 
 
 FLUSHING = """\
@@ -135,19 +109,12 @@ def handle(body: bytes) -> None:
 """
 
 
-def test_process_ends_although_its_threads_answer_during_its_exit_handlers(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_process_disconnected_and_scraped_during_an_exit_handler_does_not_hang(
+    tmp_path: Path,
 ) -> None:
     """Python's exit waits forever for the import lock, if it has frozen a thread that holds it."""
-    (tmp_path / "shop.py").write_text(FLUSHING)
-    monkeypatch.syspath_prepend(tmp_path)
-    settings = ConsumerSettings(handler="shop:app")
-    spec = consumer_of("orders", handle).resolve()
-    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
-    process = Process(settings, spec)
-    try:
-        process.wait_until_ready()
-        assert process.handle(invocation, [Message(b"good")]) == {}
+    with child_process(tmp_path, FLUSHING, handle) as (process, call):
+        assert call(b"good") == {}
 
         process._socket.shutdown(socket.SHUT_WR)  # Only the main thread notices this.
         wait_until((tmp_path / "exiting").exists)
@@ -155,5 +122,3 @@ def test_process_ends_although_its_threads_answer_during_its_exit_handlers(
         process.inspector.collect()
 
         assert process.wait(20) is not None
-    finally:
-        process._clean_up()
